@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -28,8 +29,12 @@
 
 /* An agent that is frozen, or busy with other callers, delays a command by this time. */
 #define GREETING_TIMEOUT_MILLIS 250
-/* The agent closes the connection after one second. This applies if it freezes meanwhile. */
+/* A command that takes longer is probably waiting for etcd or a member, and would be repeated. */
 #define RESPONSE_TIMEOUT_MILLIS 1250
+/* Both timeouts grow with the load of the machine, up to this factor. */
+#define MAX_SLOWDOWN 20
+/* After the first byte of its response, the agent only has to write the audit log. */
+#define COMPLETION_TIMEOUT_MILLIS 20000
 
 #define MAX_REQUEST_BYTES 4096
 
@@ -89,6 +94,54 @@ static bool is_for_agent(char **words)
         && (strcmp(words[0], "list") == 0 || strcmp(words[0], "status") == 0
             || strcmp(words[0], "why") == 0
             || (strcmp(words[0], "db") == 0 && words[1] != NULL && strcmp(words[1], "url") == 0));
+}
+
+static bool is_stopped(int agent)
+{
+    struct ucred peer;
+    socklen_t size = sizeof peer;
+    char text[256] = "";
+    if (getsockopt(agent, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) {
+        return false;
+    }
+    snprintf(text, sizeof text, "/proc/%ld/stat", (long) peer.pid);
+    FILE *status = fopen(text, "r");
+    if (status == NULL) {
+        return false;
+    }
+    const char *name_end = fgets(text, sizeof text, status) == NULL ? NULL : strrchr(text, ')');
+    fclose(status);
+    return name_end != NULL && starts_with(name_end, ") T");
+}
+
+/*
+ * Returns the number of processes that compete for each processor. They slow down a new Java
+ * process as much as the agent, so giving up early would only add to the load.
+ */
+static int slowdown(void)
+{
+    double average = 0;
+    int runnable = 0;
+    FILE *load = fopen("/proc/loadavg", "r");
+    if (load != NULL) {
+        if (fscanf(load, "%lf %*f %*f %d", &average, &runnable) != 2) {
+            average = 0;
+        }
+        fclose(load);
+    }
+    cpu_set_t processors;
+    if (sched_getaffinity(0, sizeof processors, &processors) != 0) {
+        return 1;
+    }
+    int factor = (average > runnable ? (int) average : runnable) / CPU_COUNT(&processors);
+    return factor < 1 ? 1 : factor > MAX_SLOWDOWN ? MAX_SLOWDOWN : factor;
+}
+
+static bool becomes_readable(int agent, int timeout_millis)
+{
+    struct pollfd polled = {.fd = agent, .events = POLLIN};
+    return poll(&polled, 1, timeout_millis) == 1
+        || (!is_stopped(agent) && poll(&polled, 1, timeout_millis * (slowdown() - 1)) == 1);
 }
 
 /* Reads one message, which ends with an empty field. Returns false if it is incomplete. */
@@ -203,9 +256,11 @@ int main(int count, char **arguments)
         return NOT_ANSWERED;
     }
     int agent = connect_to_agent(file);
-    if (agent < 0 || !receive(agent, GREETING_TIMEOUT_MILLIS) || !greeting_has('b', build)
+    if (agent < 0 || !becomes_readable(agent, GREETING_TIMEOUT_MILLIS)
+        || !receive(agent, GREETING_TIMEOUT_MILLIS) || !greeting_has('b', build)
         || !greeting_has('c', file) || !send_request(agent, given_file, words)
-        || !receive(agent, RESPONSE_TIMEOUT_MILLIS)) {
+        || !becomes_readable(agent, RESPONSE_TIMEOUT_MILLIS)
+        || !receive(agent, COMPLETION_TIMEOUT_MILLIS)) {
         return NOT_ANSWERED;
     }
     close(agent);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tamada.command.AgentInvocation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import jdk.net.ExtendedSocketOptions;
 
 /// One conversation with `tamada-client`.
@@ -26,23 +28,27 @@ import jdk.net.ExtendedSocketOptions;
 ///
 /// The caller sends its request only if the greeting matches its own build, file and variables. An
 /// agent that was frozen therefore runs no command whose caller has given up waiting for the
-/// greeting. The agent declines a request by closing the connection.
+/// greeting. The agent declines a request by closing the connection. It sends the `x` of the
+/// response before it writes the audit log, and from then on the caller waits for the rest.
 ///
 /// @param owner the agent's user.
-record CommandSession(SocketChannel caller, String build, Path configFile, String owner)
+/// @param hasRequest is set when the request has arrived.
+record CommandSession(
+        SocketChannel caller, String build, Path configFile, String owner, AtomicBoolean hasRequest)
         implements Runnable {
 
     private static final int MAX_REQUEST_BYTES = 4096;
 
     @Override
     public void run() {
-        try {
+        try (caller) {
             // Both users can read everything that the agent can.
             String user = caller.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
             if ((user.equals("root") || user.equals(owner)) && hasSpareHeap()) {
                 send(greeting());
                 byte[] request = Channels.newInputStream(caller).readNBytes(MAX_REQUEST_BYTES + 1);
                 if (request.length > 0 && request.length <= MAX_REQUEST_BYTES) {
+                    hasRequest.set(true);
                     answer(user, List.of(new String(request, UTF_8).split("\0", -1)));
                 }
             }
@@ -73,14 +79,22 @@ record CommandSession(SocketChannel caller, String build, Path configFile, Strin
         for (String name : texts(request, "s")) {
             environment.put("SUDO_USER", name);
         }
-        var invocation = new AgentInvocation(user, environment);
+        var invocation = new AgentInvocation(user, environment, this::announceResponse);
         var output = new RecordedOutput(invocation);
         var command = new ServedCommand(configFile, texts(request, "c"), texts(request, "a"));
         int code = invocation.run(() -> command.run(output));
-        if (code != ServedCommand.DECLINED && !invocation.isAbandoned()) {
-            List<String> response = new ArrayList<>(List.of("x" + code));
+        if (code != ServedCommand.DECLINED && invocation.commit()) {
+            List<String> response = new ArrayList<>(List.of(Integer.toString(code)));
             response.addAll(output.fields());
             send(response);
+        }
+    }
+
+    private boolean announceResponse() {
+        try {
+            return caller.write(ByteBuffer.wrap(new byte[] {'x'})) == 1;
+        } catch (IOException _) {
+            return false;
         }
     }
 

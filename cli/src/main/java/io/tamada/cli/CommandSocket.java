@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,8 +29,9 @@ final class CommandSocket implements AutoCloseable {
     /// `locate.c` has the same name.
     static final String NAME = "commands.sock";
 
-    /// After this time the caller runs the command itself, and can show its progress.
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(1);
+    /// A caller must send its request within this time. The next callers wait as long for a command
+    /// to end. How long the command's own caller waits is decided in `client.c`.
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     /// Further callers are refused at once, because their turn would come too late.
     private static final int MAX_WAITING_CALLERS = 8;
@@ -102,13 +104,18 @@ final class CommandSocket implements AutoCloseable {
         CommandThreads threads = null;
         Thread running = null;
         while (true) {
-            try (SocketChannel caller = channel.accept()) {
-                // A command that has exceeded its time still ends by its own timeouts.
-                if (running == null || !running.isAlive()) {
-                    threads = threads == null ? CommandThreads.create() : threads;
-                    running = threads.start(new CommandSession(caller, build, configFile, owner));
-                    boolean _ = running == null || running.join(COMMAND_TIMEOUT);
-                }
+            SocketChannel caller = channel.accept();
+            // A command whose caller has given up still ends by its own timeouts.
+            if (running != null && running.isAlive()) {
+                caller.close();
+                continue;
+            }
+            var hasRequest = new AtomicBoolean();
+            threads = threads == null ? CommandThreads.create() : threads;
+            running =
+                    threads.start(new CommandSession(caller, build, configFile, owner, hasRequest));
+            if (running == null || running.join(REQUEST_TIMEOUT) || !hasRequest.get()) {
+                caller.close();
             }
         }
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.tamada.command.AgentInvocation;
+import io.tamada.command.DedicatedFiles;
 import io.tamada.command.ShellWord;
 import io.tamada.dcs.etcd.EtcdServer;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /// Runs the options that all commands share against a real etcd, which has two clusters whose
 /// members do not respond.
@@ -270,6 +274,110 @@ class CommandBehaviorTest {
         } finally {
             api.stop(0);
         }
+    }
+
+    @Test
+    void aDryRunOfAnEditShowsAndChecksTheChange() throws IOException {
+        List<String> before = contentsWithoutAuditLog();
+
+        CommandResult valid = tamada("config edit -s ttl=40 --yes --dry-run");
+
+        assertThat(valid.out()).contains("+ttl: 40", "dry run");
+        assertThat(valid.code()).isZero();
+        assertThat(tamada("config edit -s ttl=soon --dry-run").code()).isEqualTo(1);
+        assertThat(contentsWithoutAuditLog()).isEqualTo(before);
+    }
+
+    @Test
+    void aDryRunOfASwitchoverChecksTheCandidateWithoutAPrompt() throws IOException {
+        byte[] status =
+                "{\"state\": \"running\", \"role\": \"replica\", \"timeline\": 1, \"xlog\": {\"received_location\": 1, \"replayed_location\": 1}}"
+                        .getBytes(UTF_8);
+        List<String> methods = new CopyOnWriteArrayList<>();
+        HttpServer api =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        api.createContext(
+                "/",
+                exchange -> {
+                    methods.add(exchange.getRequestMethod());
+                    exchange.sendResponseHeaders(200, status.length);
+                    exchange.getResponseBody().write(status);
+                    exchange.close();
+                });
+        api.start();
+        try {
+            String member =
+                    "{\"api_url\": \"http://127.0.0.1:%d/patroni\", \"role\": \"%s\", \"state\": \"running\"}";
+            int port = api.getAddress().getPort();
+            ETCD.ctl("put", "/service/trio/leader", "a");
+            ETCD.ctl("put", "/service/trio/members/a", member.formatted(port, "primary"));
+            ETCD.ctl("put", "/service/trio/members/b", member.formatted(port, "replica"));
+            ETCD.ctl("put", "/service/trio/members/down", member.formatted(1, "replica"));
+
+            CommandResult possible = tamada("switchover trio --candidate b --dry-run");
+            CommandResult refused = tamada("switchover trio --candidate down --dry-run");
+
+            assertThat(possible.out()).as(possible.err()).contains("b would become the leader");
+            assertThat(possible.code()).isZero();
+            assertThat(refused.err()).contains("not possible", "down is unavailable");
+            assertThat(refused.code()).isEqualTo(1);
+            assertThat(tamada("switchover trio --scheduled 2020-01-01 --dry-run").err())
+                    .contains("in the past");
+            assertThat(methods).containsOnly("GET");
+        } finally {
+            api.stop(0);
+        }
+    }
+
+    @Test
+    void theVariablesOfTheMainClusterDoNotRedirectACommandForAnotherOne() throws IOException {
+        for (String head : List.of("", "# " + DedicatedFiles.MARK + "\n")) {
+            var invocation =
+                    new AgentInvocation(
+                            "root",
+                            Map.of(
+                                    "PATRONICTL_CONFIG_FILE",
+                                    file().toString(),
+                                    "PATRONI_SCOPE",
+                                    "main"),
+                            () -> true);
+            Path other = directory.resolve("other.yml");
+            try {
+                Files.writeString(
+                        other,
+                        head + "scope: other\netcd3: {host: '%s'}\n".formatted(ETCD.address()));
+                var out = new StringWriter();
+                String[] arguments = {"-c", "other", "list"};
+                CommandLine line =
+                        CommandLines.forArguments(arguments).setOut(new PrintWriter(out, true));
+
+                assertThat(invocation.run(() -> line.execute(arguments))).isZero();
+                assertThat(out.toString()).contains("other1").doesNotContain("main1");
+            } finally {
+                Files.delete(other);
+            }
+        }
+    }
+
+    @Test
+    void aCommandInTheAgentIsNotAuditedIfItsCallerHasGivenUp() {
+        for (String user : List.of("waiting", "gone")) {
+            var invocation = new AgentInvocation(user, Map.of(), () -> user.equals("waiting"));
+            int _ = invocation.run(() -> tamada("db url shop").code());
+        }
+
+        assertThat(tamada("access audit --format jsonl").out())
+                .containsOnlyOnce("local user waiting")
+                .doesNotContain("local user gone");
+    }
+
+    @Test
+    void aStoppedMemberOfAnExternalEtcdIsNotRecommendedForRemoval() {
+        ETCD.ctl("put", "/service/pair/status", "{\"optime\": 1, \"retain_slots\": [\"db2\"]}");
+
+        assertThat(tamada("list pair").out())
+                .contains("The agent of db2 is stopped")
+                .doesNotContain("node remove");
     }
 
     private static List<String> contentsWithoutAuditLog() throws IOException {

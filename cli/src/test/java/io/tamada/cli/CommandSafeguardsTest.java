@@ -148,12 +148,12 @@ class CommandSafeguardsTest {
 
     @Test
     void aUsageErrorIsNotBuriedUnderTheHelp() {
-        CommandStreams result = tamada("config edit --dry-run");
+        CommandStreams result = tamada("config edit --simulate");
 
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err())
                 .hasLineCount(2)
-                .startsWith("Unknown option: '--dry-run'")
+                .startsWith("Unknown option: '--simulate'")
                 .endsWith("For usage, run: tamada config edit --help\n");
     }
 

@@ -2,6 +2,7 @@ package io.tamada.command;
 
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,15 @@ public final class AgentInvocation {
     private final String user;
     private final Map<String, String> environment;
     private final AtomicInteger memberBytesLeft = new AtomicInteger(MAX_MEMBER_BYTES);
-    private volatile boolean isAbandoned;
+    private final BooleanSupplier announcement;
+    private boolean isAbandoned;
+    private boolean isCommitted;
 
-    public AgentInvocation(String user, Map<String, String> environment) {
+    /// @param announcement tells the caller that the result follows, and returns whether the caller
+    ///     is still waiting for it.
+    public AgentInvocation(
+            String user, Map<String, String> environment, BooleanSupplier announcement) {
+        this.announcement = announcement;
         this.user = user;
         this.environment = Map.copyOf(environment);
     }
@@ -45,23 +52,23 @@ public final class AgentInvocation {
         return CURRENT.isBound() ? CURRENT.get().user : System.getProperty("user.name", "");
     }
 
-    /// Makes work for another thread part of the current invocation, if there is one.
-    static Runnable inheritedBy(Runnable work) {
-        AgentInvocation invocation = current();
-        return invocation == null ? work : () -> ScopedValue.where(CURRENT, invocation).run(work);
-    }
-
     /// Returns the exit code of the command.
     public int run(IntSupplier command) {
         return ScopedValue.where(CURRENT, this).call(command::getAsInt);
     }
 
-    /// Whether the output must be discarded, because it may be the result of a limit.
-    public boolean isAbandoned() {
-        return isAbandoned;
+    /// Decides that the caller gets the result, and does not run the command again. Returns false
+    /// if the caller has left, or if the output may be the result of a limit.
+    public synchronized boolean commit() {
+        if (!isCommitted && !isAbandoned) {
+            isCommitted = announcement.getAsBoolean();
+            isAbandoned = !isCommitted;
+        }
+        return isCommitted;
     }
 
-    public void abandon() {
+    /// Has no effect after [#commit].
+    public synchronized void abandon() {
         isAbandoned = true;
     }
 

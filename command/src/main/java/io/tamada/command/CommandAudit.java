@@ -54,11 +54,7 @@ final class CommandAudit {
         this.scopes = scopes;
         this.agent = agent;
         this.entry = entry;
-        this.beginning =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("audit")
-                        .unstarted(AgentInvocation.inheritedBy(this::store));
+        this.beginning = Thread.ofPlatform().daemon().name("audit").unstarted(this::store);
     }
 
     /// Returns null if the command is not recorded here. The members record the requests of a
@@ -97,7 +93,10 @@ final class CommandAudit {
                         .details(details(command.commandLine().getParseResult()))
                         .build();
         var audit = new CommandAudit(settings, scopes, agent, entry);
-        audit.beginning.start();
+        // In the agent, a command only reads, and its caller may still give up and run it again.
+        if (AgentInvocation.current() == null) {
+            audit.beginning.start();
+        }
         return audit;
     }
 
@@ -129,6 +128,10 @@ final class CommandAudit {
     ///
     /// @param failure null if the command has succeeded.
     @Nullable String end(@Nullable CommandException failure) {
+        AgentInvocation invocation = AgentInvocation.current();
+        if (invocation != null && !invocation.commit()) {
+            return null;
+        }
         if (failure == null) {
             entry = entry.withResult("succeeded");
         } else {

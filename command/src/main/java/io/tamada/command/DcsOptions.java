@@ -197,7 +197,7 @@ public final class DcsOptions {
             }
             return remote;
         }
-        return switch (DcsSettings.read(place(), url(), AgentInvocation.callerEnvironment())) {
+        return switch (DcsSettings.read(place(), url(), overrides())) {
             case DcsSettings.DcsSettingsResult.Loaded(var settings) ->
                     insecure ? settings.insecure() : settings;
             case DcsSettings.DcsSettingsResult.Refused(var errors) ->
@@ -207,6 +207,17 @@ public final class DcsOptions {
                                             .formatted(usersFile(), MACHINES_FILE, usual())
                                     : String.join("\n", errors));
         };
+    }
+
+    /// Returns the variables that override the file. Those of the machine's main cluster must not
+    /// redirect a command that has selected another cluster.
+    private Map<String, String> overrides() {
+        Map<String, String> environment = AgentInvocation.callerEnvironment();
+        String scope = environment.getOrDefault("PATRONI_SCOPE", "");
+        boolean areOfAnotherCluster =
+                (file != null && DedicatedFiles.isMarked(file))
+                        || (selected != null && !scope.isEmpty() && !scope.equals(selected));
+        return areOfAnotherCluster ? Map.of() : environment;
     }
 
     /// Whether no DCS is configured at all, by an option, a file or the environment.
@@ -224,7 +235,7 @@ public final class DcsOptions {
         if (place == null) {
             return null;
         }
-        SettingsResult read = SettingsReader.read(place, AgentInvocation.callerEnvironment());
+        SettingsResult read = SettingsReader.read(place, overrides());
         boolean operators =
                 read instanceof SettingsResult.Refused(var errors, _)
                         && errors.stream().anyMatch(line -> line.contains(": name: found nothing"))

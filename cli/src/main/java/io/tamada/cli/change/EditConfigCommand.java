@@ -86,6 +86,11 @@ public final class EditConfigCommand extends DcsCommand {
                     "Replace the whole configuration with a YAML file. Use - for standard input.")
     private @Nullable String replacement;
 
+    @Option(
+            names = "--dry-run",
+            description = "Only show and check the changes, and store nothing.")
+    private boolean dryRun;
+
     @Mixin private YesOption.YesOrForceOption yes = new YesOption.YesOrForceOption();
 
     /// The new configuration.
@@ -140,7 +145,9 @@ public final class EditConfigCommand extends DcsCommand {
             retention.messages().forEach(message -> print(message + "\n"));
         }
         boolean piped = STANDARD_INPUT.equals(applied) || STANDARD_INPUT.equals(replacement);
-        if (piped && !yes.isGiven()) {
+        if (dryRun) {
+            print("This was a dry run. Nothing was changed.\n");
+        } else if (piped && !yes.isGiven()) {
             print("Use --force option to apply changes\n");
         } else if (yes.confirms(this, "Apply these changes?")) {
             write(settings, name, edit, stored.revision());
@@ -213,7 +220,7 @@ public final class EditConfigCommand extends DcsCommand {
         ConfigTrial.TrialResult verdict =
                 ConfigTrial.of(before, JsonBody.write(edit.document()), store.agent());
         // With a token, the member that receives the change checks it.
-        if (!store.isRemote()
+        if ((dryRun || !store.isRemote())
                 && edit.document()
                         .path("postgresql")
                         .propertyStream()

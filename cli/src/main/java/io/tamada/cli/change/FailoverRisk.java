@@ -10,6 +10,7 @@ import io.tamada.core.failover.PromotionRule;
 import io.tamada.core.failover.PromotionVerdict;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.port.PeerProbe;
 import io.tamada.rest.peer.PeerDocument;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,14 +25,21 @@ final class FailoverRisk {
 
     static PromotionVerdict of(ClusterContext place, MemberName candidate) {
         ClusterView view = place.view();
-        MemberApi api = place.api().withTimeout(QUERY_TIMEOUT);
 
         return PromotionRule.decide(
                 PromotionFacts.ManualFailover.gather(
                         candidate,
                         Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS),
                         view,
-                        members -> members.stream().map(it -> report(api, it)).toList()));
+                        members -> peers(place).query(members, QUERY_TIMEOUT)));
+    }
+
+    /// Queries the members with the credentials of the command.
+    static PeerProbe peers(ClusterContext place) {
+        return (members, timeout) -> {
+            MemberApi api = place.api().withTimeout(timeout);
+            return members.stream().map(it -> report(api, it)).toList();
+        };
     }
 
     private static PeerReport report(MemberApi api, Member member) {

@@ -16,7 +16,9 @@ import io.tamada.core.member.Member;
 import io.tamada.core.switchover.CollationPreference;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.RequestOptions;
+import io.tamada.rest.control.SwitchoverPreview;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,6 +88,17 @@ public abstract class LeaderCommand extends ControlCommand {
                 description =
                         "Switch over even if the candidate has no usable copy of a permanent logical slot. Default: wait 30 s, or for the time given with --wait, and then refuse.")
         private boolean allowSlotLoss;
+
+        @Option(
+                names = "--dry-run",
+                description =
+                        "Only check that a standby can take over, and change nothing. The command does not prompt.")
+        private boolean dryRun;
+
+        @Override
+        protected boolean prompts() {
+            return !dryRun && super.prompts();
+        }
 
         @Override
         public void run(DcsOptions store) throws DcsOptions.CommandException {
@@ -158,7 +171,38 @@ public abstract class LeaderCommand extends ControlCommand {
             if (allowSlotLoss) {
                 body.put(RequestOptions.ALLOW_SLOT_LOSS, true);
             }
-            finish(place, "/switchover", body, place.everybody(), stop.waitTime());
+            if (dryRun) {
+                preview(place, from, to, at);
+            } else {
+                finish(place, "/switchover", body, place.everybody(), stop.waitTime());
+            }
+        }
+
+        private void preview(ClusterContext place, String from, String to, @Nullable String at)
+                throws DcsOptions.CommandException {
+            var preview =
+                    new SwitchoverPreview(
+                            FailoverRisk.peers(place),
+                            place.view(),
+                            from,
+                            to.isEmpty() ? null : to,
+                            site);
+            String refusal = preview.whyRefused(at, Instant.now());
+            if (refusal != null) {
+                throw new DcsOptions.CommandException(
+                        1, "A switchover is not possible now: " + refusal);
+            }
+            String slots = allowSlotLoss ? null : preview.whySlotsAreNotReady();
+            if (slots != null) {
+                warn(slots);
+            }
+            String anyStandby = site == null ? "the most suitable standby" : "a standby in " + site;
+            print(
+                    "%s would step down%s, and %s would become the leader.\nThis was a dry run. Nothing was changed.\n"
+                            .formatted(
+                                    from,
+                                    at == null ? "" : " at " + at,
+                                    to.isEmpty() ? anyStandby : to));
         }
 
         private void requireSite(ClusterContext place) throws DcsOptions.CommandException {

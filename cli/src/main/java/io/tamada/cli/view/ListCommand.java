@@ -139,13 +139,18 @@ public final class ListCommand extends DcsCommand {
             etcd.nodes().forEach(it -> absent.replace(SlotName.of(it.name()), it.name().value()));
         }
         for (String name : absent.values()) {
-            String line =
-                    etcd != null && etcd.isMachineRunning(name)
-                            ? "The agent of %s is absent; %s"
-                                    .formatted(name, EtcdVotes.MACHINE_RUNS)
-                            : EtcdVotes.unreachableLine(name);
-            text.append(' ').append(line).append('\n');
+            text.append(' ').append(absence(etcd, name)).append('\n');
         }
         return text.toString();
+    }
+
+    /// A member without a managed etcd holds no vote, so nothing calls for its removal.
+    private static String absence(@Nullable EtcdMembership etcd, String name) {
+        if (etcd == null || !etcd.isManaged()) {
+            return "The agent of %s is stopped, or cannot reach etcd".formatted(name);
+        }
+        return etcd.isMachineRunning(name)
+                ? "The agent of %s is absent; %s".formatted(name, EtcdVotes.MACHINE_RUNS)
+                : EtcdVotes.unreachableLine(name);
     }
 }

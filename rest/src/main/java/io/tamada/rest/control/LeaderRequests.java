@@ -242,7 +242,7 @@ final class LeaderRequests {
                 : null;
     }
 
-    private static @Nullable CommandResponse whyRefused(
+    static @Nullable CommandResponse whyRefused(
             LeaderAction asked,
             @Nullable String leader,
             @Nullable String candidate,
