@@ -62,7 +62,7 @@ class WhyTest {
                 .contains(
                         leader.name() + " is the leader of " + cluster.scope() + " (since 20",
                         "It acquired the leader lock by rule E710: no leader, and this member is eligible",
-                        "Its current decision is L610: this member is the leader, since 20",
+                        "Its current decision is L610: this member is the leader\n",
                         "The previous leader was " + dead.name() + " (from 20",
                         "It did not record why its term ended",
                         "  " + dead.name() + ": it ",

@@ -131,7 +131,7 @@ class MembersAloneTest {
                 .contains(
                         "The following information comes from the reachable members",
                         "a is the leader of demo (since 2026-03-01T11:00:01Z, on timeline 2).",
-                        "S120: the store does not answer, since 2026-03-01T12:00:00.123Z",
+                        "S120: the store does not answer; it first made this decision at 2026-03-01T12:00:00.123Z",
                         "It cannot reach etcd: refused",
                         "The previous leader was old (from 2026-03-01T10:00:00Z",
                         "b: it is not responding (")

@@ -152,8 +152,11 @@ record WhyText(
         if (decision.has("because")) {
             text.append(" (").append(decision.path("because").asText()).append(')');
         }
-        if (decision.has("since")) {
-            text.append(", since ").append(TimeArgument.shortened(decision.path("since").asText()));
+        // For the leader, this time would differ confusingly from the beginning of its term.
+        if (decision.has("since")
+                && !decision.path("rule").asText().equals(RuleId.LEADER_STEADY.code())) {
+            text.append("; it first made this decision at ")
+                    .append(TimeArgument.shortened(decision.path("since").asText()));
         }
         text.append('\n');
         if (answer.has("store_failure")) {

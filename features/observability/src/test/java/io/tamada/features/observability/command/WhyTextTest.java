@@ -64,7 +64,7 @@ class WhyTextTest {
                 .contains(
                         "b is the leader of demo (since T1, on timeline 2).\n",
                         "It acquired the leader lock by rule E710: won the election (a is gone)\n",
-                        "Its current decision is L610: leading, since T2\n",
+                        "Its current decision is L610: leading\n",
                         "The previous leader was a (from T1, on timeline 2).\n  It acquired the leader lock by rule E710",
                         "It did not record why its term ended",
                         "  a: it is not registered in etcd",

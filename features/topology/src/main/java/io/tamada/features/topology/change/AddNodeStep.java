@@ -112,12 +112,16 @@ final class AddNodeStep implements StepAction {
     }
 
     /// Every change of the message is a write to etcd, so the progress is rounded to a tenth.
-    private static String describe(
+    static String describe(
             String node, @Nullable Member member, PrimaryQueries.CloneProgress clone) {
         if (member == null) {
             return "Waiting for the agent of %s to register.".formatted(node);
         }
         String reason = member.rejoin() == null ? "" : member.rejoin().reason();
+        // The reason for a copy or a start is only the name of the source, which explains nothing.
+        if (reason.matches("(from )?\\S+")) {
+            reason = "";
+        }
         if (clone.totalBytes() > 0 && reason.isEmpty()) {
             return "%s has copied %d%% of the data."
                     .formatted(
