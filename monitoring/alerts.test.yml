@@ -592,6 +592,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'tamada_multixact_members_used_ratio{scope="s",name="a"}', values: 0.65+0x70}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: MultixactMembersHigh
+        exp_alerts:
+          - exp_labels: {severity: warning, scope: s, name: a}
+            exp_annotations:
+              summary: The space for multixact members of s is running out
+              runbook_url: monitoring/runbooks/MultixactMembersHigh.md
+  - interval: 1m
+    input_series:
+      - {series: 'tamada_multixact_members_used_ratio{scope="s",name="a"}', values: 0.5+0x70}
+    alert_rule_test: [{eval_time: 20m, alertname: MultixactMembersHigh, exp_alerts: []}]
+
+  - interval: 1m
+    input_series:
       - {series: 'tamada_vacuum_horizon_age{scope="s",name="a",holder="slot"}', values: 120000000+0x70}
       - {series: 'tamada_wraparound_warning_age{scope="s",name="a",counter="xid"}', values: 400000000+0x70}
     alert_rule_test:

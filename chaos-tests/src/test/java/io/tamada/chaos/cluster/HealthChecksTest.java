@@ -277,6 +277,7 @@ class HealthChecksTest {
             JsonNode xid = awaitProblem(1, "transaction ID age", "of the wraparound limit");
             JsonNode multixact = awaitProblem(1, "multixact age", "of the wraparound limit");
             assertThat(metric(1, "tamada_wraparound_age{counter=\"xid\"")).isGreaterThan(200_000);
+            assertThat(metric(1, "tamada_multixact_members_used_ratio")).isBetween(1e-5, 1e-4);
             assertThat(metric(1, "tamada_vacuum_horizon_age{holder=\"standby\""))
                     .isGreaterThan(200_000);
             assertNoNameIsPublic();

@@ -116,6 +116,13 @@ final class HealthMetrics {
                 counters,
                 labels,
                 WraparoundCounter::warningAge);
+        Double memberUse = facts.multixactMemberUse();
+        if (memberUse != null) {
+            gauge(
+                    "tamada_multixact_members_used_ratio",
+                    "Used share of the space for multixact members, from 0 to 1; absent from PostgreSQL 19 on, which has no such limit.",
+                    memberUse);
+        }
         gauges(
                 "tamada_vacuum_horizon_age",
                 "Number of transactions by which the oldest holder of each kind (prepared_transaction, transaction, slot, snapshot or standby) holds back VACUUM.",

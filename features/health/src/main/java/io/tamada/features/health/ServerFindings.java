@@ -17,6 +17,12 @@ record ServerFindings(ServerSurvey facts, ClusterView view, String self, RemedyC
 
     private static final String HORIZON = "vacuum horizon";
     private static final String CHECKSUMS = "checksums";
+    private static final String MEMBERS = "multixact members";
+
+    /// Autovacuum begins to free the space for members when half of it is used.
+    private static final double MEMBERS_WARNING = 0.6;
+
+    private static final double MEMBERS_CRITICAL = 0.8;
 
     /// A standby has the ages of its primary, where they are reported.
     List<HealthFinding> all() {
@@ -25,6 +31,10 @@ record ServerFindings(ServerSurvey facts, ClusterView view, String self, RemedyC
             List<WraparoundCounter> counters = WraparoundCounter.of(facts);
             findings.add(horizon(counters.getFirst().horizonWarningAge()));
             counters.forEach(counter -> findings.add(age(counter)));
+            Double memberUse = facts.multixactMemberUse();
+            if (memberUse != null) {
+                findings.add(members(memberUse, counters.getLast()));
+            }
         }
         findings.add(checksums());
         return findings;
@@ -48,6 +58,26 @@ record ServerFindings(ServerSurvey facts, ClusterView view, String self, RemedyC
                 .withDetail("database " + counter.database())
                 .withCommand(
                         commands.vacuumdb(counter.vacuumOption() + " " + counter.warningAge() / 2));
+    }
+
+    /// Multixacts with many members exhaust this space long before their age is high.
+    private HealthFinding members(double use, WraparoundCounter multixact) {
+        String summary = "%d%% of their space is used".formatted((int) (use * 100));
+        if (use <= MEMBERS_WARNING) {
+            return HealthFinding.ok(MEMBERS, summary);
+        }
+        return HealthFinding.problem(
+                        MEMBERS,
+                        use > MEMBERS_CRITICAL ? Grade.FAIL : Grade.WARN,
+                        summary,
+                        "statements that share row locks fail at the limit, so end old transactions, and then freeze the oldest tables")
+                .withDetail("database " + multixact.database())
+                .withCommand(
+                        commands.vacuumdb(
+                                "--freeze "
+                                        + multixact.vacuumOption()
+                                        + " "
+                                        + Math.max(1, multixact.age() / 2)));
     }
 
     /// Among the holders of about the same age, the cause is reported and not its effects.

@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// What one session can learn about the whole server from the shared catalogs and the statistics.
 ///
 /// @param checksumFailures the number since the statistics were reset; null if checksums are off.
+/// @param multixactMemberUse the used share of the space for multixact members, from 0 to 1; null
+///     on a standby, and if the space has no limit.
 /// @param holders the oldest holder of each kind, the oldest first.
 record ServerSurvey(
         boolean isPrimary,
         long xidFreezeMaxAge,
         long multixactFreezeMaxAge,
         @Nullable Long checksumFailures,
+        @Nullable Double multixactMemberUse,
         List<DatabaseRow> databases,
         List<HorizonHolder> holders) {
 
@@ -62,6 +65,13 @@ record ServerSurvey(
             boolean isActive) {}
 
     private static final int FIRST_WITH_DATABASE_COLLATION_VERSION = 150_000;
+    private static final int FIRST_WITH_64_BIT_MULTIXACT_OFFSETS = 190_000;
+    private static final double MAX_MULTIXACT_MEMBERS = 0x1p32;
+
+    /// No function reports the members in use, so their files are counted. A file has 32 pages, and
+    /// a page stores four members in 20 bytes.
+    private static final String MULTIXACT_MEMBERS =
+            "SELECT count(*) * 32 * 4 * (current_setting('block_size')::int / 20) FROM pg_ls_dir('pg_multixact/members')";
 
     /// Failures in shared catalogs are counted under the OID 0.
     private static final String SETTINGS =
@@ -138,6 +148,9 @@ record ServerSurvey(
                 settings.number(2),
                 settings.number(3),
                 settings.isTrue(4) ? failures : null,
+                isPrimary && settings.number(6) < FIRST_WITH_64_BIT_MULTIXACT_OFFSETS
+                        ? session.row(MULTIXACT_MEMBERS).number(1) / MAX_MULTIXACT_MEMBERS
+                        : null,
                 databases,
                 isPrimary
                         ? session.rows(HOLDERS).stream().map(ServerSurvey::holder).toList()

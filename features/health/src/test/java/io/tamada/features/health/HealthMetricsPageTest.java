@@ -23,6 +23,10 @@ import org.junit.jupiter.api.Test;
 class HealthMetricsPageTest {
 
     private static MemberHealthState primary(int databases, long xidAge) {
+        return primary(databases, xidAge, 0);
+    }
+
+    private static MemberHealthState primary(int databases, long xidAge, double memberUse) {
         List<ServerSurvey.DatabaseRow> rows =
                 IntStream.range(0, databases)
                         .mapToObj(
@@ -51,7 +55,14 @@ class HealthMetricsPageTest {
                         false);
         var results =
                 new ServerCheckRunner.ServerResults(
-                        new ServerSurvey(true, 200_000_000, 400_000_000, 1L, rows, List.of(holder)),
+                        new ServerSurvey(
+                                true,
+                                200_000_000,
+                                400_000_000,
+                                1L,
+                                memberUse,
+                                rows,
+                                List.of(holder)),
                         Instant.EPOCH,
                         rows.stream()
                                 .map(
@@ -100,6 +111,16 @@ class HealthMetricsPageTest {
                         Stream.of(400_000_000, 400_000_001, 1_500_000_001)
                                 .flatMap(age -> primary(1, age).report().findings().stream())
                                 .filter(it -> it.check().equals("transaction ID age"))
+                                .map(HealthFinding::grade))
+                .containsExactly(Grade.OK, Grade.WARN, Grade.FAIL);
+    }
+
+    @Test
+    void theSpaceForMultixactMembersIsGradedWhileTheAgeIsLow() {
+        assertThat(
+                        Stream.of(0.5, 0.61, 0.81)
+                                .flatMap(use -> primary(1, 0, use).report().findings().stream())
+                                .filter(it -> it.check().equals("multixact members"))
                                 .map(HealthFinding::grade))
                 .containsExactly(Grade.OK, Grade.WARN, Grade.FAIL);
     }
