@@ -229,6 +229,13 @@ groups:
         annotations:
           summary: "The {{ $labels.counter }} age of {{ $labels.scope }} is near the wraparound limit"
           runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/WraparoundImminent.md'
+      - alert: MultixactMembersHigh
+        expr: tamada_multixact_members_used_ratio > 0.6
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The space for multixact members of {{ $labels.scope }} is running out"
+          runbook_url: '{{ or $externalLabels.tamada_runbooks "monitoring/runbooks" }}/MultixactMembersHigh.md'
       - alert: VacuumHorizonHeld
         expr: max by (scope, name) (tamada_vacuum_horizon_age) > max by (scope, name) (tamada_wraparound_warning_age{counter="xid"}) / 4
         for: 15m
