@@ -33,11 +33,15 @@ class AgentStartTest {
                     .as("the start of etcd does not wait for a request to it")
                     .isLessThan(Duration.ofSeconds(5));
 
+            TestSignal.KILL.to(pid);
             nodes.run(
-                    ("etcdctl --cacert '%1$s/tls/authority.pem' --cert '%1$s/tls/node.pem' --key '%1$s/tls/node.pem'"
-                                    + " --endpoints https://$(sed -n 's/^ *- //p' '%1$s/etcd3.yml') put /service/main/initialize 1")
-                            .formatted(nodes.data(1) + ".tamada/node"));
-            assertThat(agent.exitWithin(Duration.ofMinutes(1))).isEqualTo(4);
+                    """
+                    set -e; data='%s'; owner=; [ $(id -u) != 0 ] || owner='runuser -u postgres --'
+                    $owner pg_ctl -D "$data" stop; find "$data" -mindepth 1 -delete; $owner initdb -N "$data"
+                    """
+                            .formatted(nodes.data(1)));
+            assertThat(nodes.attempt("tamada agent '%s'".formatted(nodes.file(1))).code())
+                    .isEqualTo(4);
             assertThat(nodes.attempt("tamada -c db1.yml doctor").output())
                     .containsPattern(
                             "FAIL +agent on this node: exited at \\S+ with code 4: the data directory belongs to another cluster");
