@@ -38,7 +38,7 @@ public final class AgentExitRecord implements AutoCloseable {
     public record FailedExit(String time, int code, String error) {}
 
     private final Path file;
-    private final LastErrorHandler errors = new LastErrorHandler();
+    private final LastErrorMemory errors = new LastErrorMemory();
     private final CompletableFuture<FailedExit> failure = new CompletableFuture<>();
     private final Thread writer;
 
@@ -111,7 +111,7 @@ public final class AgentExitRecord implements AutoCloseable {
     }
 
     /// The thread that runs the agent logs the reason of its exit as its last error.
-    private static final class LastErrorHandler extends Handler {
+    private static final class LastErrorMemory extends Handler {
 
         private final long thread = Thread.currentThread().threadId();
         private volatile @Nullable String last;
