@@ -139,6 +139,10 @@ public final class BareMachine implements AutoCloseable {
         }
     }
 
+    public String containerName() {
+        return name;
+    }
+
     public String address() {
         return run("hostname -i").strip();
     }

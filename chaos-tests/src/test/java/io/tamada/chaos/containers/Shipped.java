@@ -13,4 +13,4 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("shipped")
 @EnabledIfSystemProperty(named = "tamada.shipped", matches = "true")
-@interface Shipped {}
+public @interface Shipped {}

@@ -1,0 +1,43 @@
+package io.tamada.chaos.containers.soak;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The output of `tamada doctor`, as an operator reads it.
+record DoctorReport(String output) {
+
+    /// These warnings describe the test's machines, a small cluster, or something that has passed.
+    private static final Pattern LASTING =
+            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate).*");
+
+    /// A command ends before the first word that is neither an option nor a value.
+    private static final Pattern COMMAND =
+            Pattern.compile(
+                    "tamada ((?:node|cluster|config|backup|operation|upgrade|rotate|db) [a-z-]+|restart|switchover|failover)"
+                            + "((?: (?:--?[a-z][a-z-]*|main|[\\w.=-]*[\\d=][\\w=-]*))*)");
+
+    boolean hasFailure() {
+        return !output.contains("OK ") || output.lines().anyMatch(it -> it.startsWith("FAIL"));
+    }
+
+    /// Returns the failures, and the warnings that an operator can resolve.
+    List<String> problems() {
+        return output.lines()
+                .filter(it -> !it.startsWith("OK ") && !LASTING.matcher(it).matches())
+                .toList();
+    }
+
+    /// Returns the commands that the problems name, in their order.
+    List<String> advice() {
+        List<String> commands = new ArrayList<>();
+        for (String problem : problems()) {
+            Matcher command = COMMAND.matcher(problem);
+            while (command.find()) {
+                commands.add(command.group());
+            }
+        }
+        return commands;
+    }
+}
