@@ -55,6 +55,7 @@ class WordListTest {
                     word("gets? on", "make progress"),
                     word("(a|the|last) proofs?(?! [?&:])", "test restore"),
                     word("nobody leads", "the cluster has no leader"),
+                    word("web[ -]?(console|ui|interface)s?|the console(?! of)", "dashboard"),
                     word("likewise", "a description that stands alone"));
 
     /// Names in backquotes and link targets are released spellings, and not prose.

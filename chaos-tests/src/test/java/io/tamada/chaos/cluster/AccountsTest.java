@@ -171,7 +171,7 @@ class AccountsTest {
 
     @Test
     @Thorough
-    void inTheConsole() throws IOException {
+    void inTheDashboard() throws IOException {
         nodes.createCluster(2);
         create("vera", "viewer");
         create("otto", "operator");

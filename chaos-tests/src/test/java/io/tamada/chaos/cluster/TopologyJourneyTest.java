@@ -244,7 +244,7 @@ class TopologyJourneyTest {
 
     @Test
     @Thorough
-    void inTheConsole() throws IOException {
+    void inTheDashboard() throws IOException {
         AddressWriter direct = cluster.writer("direct", nodes.postgres);
         System.out.print(
                 Launched.run(
