@@ -5,7 +5,7 @@ import { ReadLogin, useDocument } from "./api/documents";
 import type { Login } from "./api/requests";
 import type { ClusterEvent, Operation, Overview } from "./api/types";
 import { useRegion } from "./region/state";
-import { type Console, ConsoleContext } from "./shell/context";
+import { type Dashboard, DashboardContext } from "./shell/context";
 import { Layout } from "./shell/layout";
 import { CredentialsForm } from "./shell/login";
 import { restoreTheme } from "./shell/theme";
@@ -17,7 +17,7 @@ const OVERVIEW_POLL = { everyMs: 500, timeoutMs: 2000, whileHidden: true };
 const OPERATIONS_POLL_MS = 2000;
 const EVENTS_POLL_MS = 30_000;
 
-type Session = Pick<Console, "login" | "setLogin">;
+type Session = Pick<Dashboard, "login" | "setLogin">;
 
 function App() {
   const [login, setLogin] = useState<Login>();
@@ -69,7 +69,7 @@ function Cluster({ cluster, error, login, setLogin }: { cluster: Overview; error
     addEventListener("hashchange", close);
     return () => removeEventListener("hashchange", close);
   }, []);
-  const shared: Console = {
+  const shared: Dashboard = {
     cluster,
     error,
     events: events.value ?? [],
@@ -83,14 +83,14 @@ function Cluster({ cluster, error, login, setLogin }: { cluster: Overview; error
     close,
   };
   return (
-    <ConsoleContext.Provider value={shared}>
+    <DashboardContext.Provider value={shared}>
       <Layout />
       {dialog && (
         <Dialog key={dialog.title} title={dialog.title} onClose={close}>
           {dialog.content}
         </Dialog>
       )}
-    </ConsoleContext.Provider>
+    </DashboardContext.Provider>
   );
 }
 

@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Answer, send } from "../api/requests";
 import type { Overview } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { LoginForm } from "../shell/login";
 import { roleOfRequest, useMay } from "../shell/roles";
 import { Command } from "../ui/copy";
@@ -20,7 +20,7 @@ interface Props {
 }
 
 export function ActionForm({ action: given, onSuccess, children }: Props) {
-  const { cluster, login, operations, refresh } = useConsole();
+  const { cluster, login, operations, refresh } = useDashboard();
   const [answer, setAnswer] = useState<Answer | "waiting">();
   const [typed, setTyped] = useState("");
   const action = typeof given === "function" ? given(cluster) : given;

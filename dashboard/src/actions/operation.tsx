@@ -2,7 +2,7 @@
 
 import { useDocument } from "../api/documents";
 import type { Operation } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { roleOfOperation, useMay } from "../shell/roles";
 import { duration, sentence } from "../ui/format";
 import { Card, Details, Mark, Notice, Pending, Time, type Tone } from "../ui/parts";
@@ -55,7 +55,7 @@ export function OperationState({ operation: { state } }: { operation: Operation 
 }
 
 export function OperationProgress({ operation }: { operation: Operation }) {
-  const { cluster } = useConsole();
+  const { cluster } = useDashboard();
   const { id, steps, problem, result, actor, runner, started_at, updated_at, state } = operation;
   const finished = steps.filter((step) => step.state === "done" || step.state === "skipped").length;
   const elapsed = Date.parse(isActive(operation) ? cluster.time : updated_at) - Date.parse(started_at);
@@ -113,12 +113,12 @@ export function FollowedOperation({ id }: { id: string }) {
 }
 
 function CancelForm({ operation }: { operation: Operation }) {
-  const { operations } = useConsole();
+  const { operations } = useDashboard();
   return <ActionForm action={cancel(operations.find(({ id }) => id === operation.id) ?? operation)} />;
 }
 
 export function OperationCard({ operation }: { operation: Operation }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const title = titleOf(operation);
   const may = useMay(roleOfOperation(operation));
   const button = operation.cancellable && may && (
@@ -134,7 +134,7 @@ export function OperationCard({ operation }: { operation: Operation }) {
 }
 
 export function ActiveOperations({ kinds = /./ }: { kinds?: RegExp }) {
-  const { operations } = useConsole();
+  const { operations } = useDashboard();
   return (
     <>
       {operations
@@ -147,7 +147,7 @@ export function ActiveOperations({ kinds = /./ }: { kinds?: RegExp }) {
 }
 
 export function OperationHistory({ title, kinds = /./ }: { title: string; kinds?: RegExp }) {
-  const { operations, open } = useConsole();
+  const { operations, open } = useDashboard();
   const finished = operations.filter((operation) => !isActive(operation) && kinds.test(operation.kind)).reverse();
   if (finished.length === 0) return null;
   return (

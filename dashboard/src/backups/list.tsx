@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { ActionForm } from "../actions/form";
 import type { Backup } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { bytes, duration } from "../ui/format";
 import { Menu, MenuItem } from "../ui/menu";
@@ -17,7 +17,7 @@ const SHOWN_AT_FIRST = 8;
 const TYPES: Record<string, string> = { diff: "differential", incr: "incremental" };
 
 function BackupMenu({ repository, label }: { repository: Repository; label: string }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const form = <ActionForm action={(cluster) => deleteBackup(cluster, repository, label)} />;
   return (
     <Allowed to="admin">

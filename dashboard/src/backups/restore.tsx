@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { shellLine } from "../actions/action";
 import type { BackupOverview } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Command } from "../ui/copy";
 import { Card, Mark } from "../ui/parts";
 import type { Repository } from "./repository";
@@ -29,7 +29,7 @@ interface Props {
 }
 
 export function Restore({ repository: { options }, overview, end, now }: Props) {
-  const { region } = useConsole();
+  const { region } = useDashboard();
   const [input, setInput] = useState(() => localTime(Date.parse(end)));
   const at = Date.parse(input);
   // A read-only region cannot archive the current segment.

@@ -6,7 +6,7 @@ import { ActionForm } from "../actions/form";
 import { ActiveOperations, isActive } from "../actions/operation";
 import { type Loaded, useDocument } from "../api/documents";
 import type { BackupOverview } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { Command } from "../ui/copy";
@@ -24,7 +24,7 @@ const POLL_MS = 5000;
 const VIEWS = { "": "First repository", second: "Second repository" };
 
 function useBackups({ path, kinds }: Repository): Loaded<BackupOverview> {
-  const { version, operations } = useConsole();
+  const { version, operations } = useDashboard();
   const changedAt = operations.findLast((one) => kinds.test(one.kind) && !isActive(one))?.updated_at;
   // The agent reuses a listing for a minute. It then lacks a new backup, or the new timeline after a failover.
   const nextQuery = useCallback(
@@ -44,7 +44,7 @@ function useBackups({ path, kinds }: Repository): Loaded<BackupOverview> {
 }
 
 export function BackupsTab({ route }: { route: Route }) {
-  const { cluster, open } = useConsole();
+  const { cluster, open } = useDashboard();
   const readOnly = useReadOnlyRegion();
   const first = useBackups(FIRST);
   const second = useBackups(SECOND);

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Action, Condition } from "../actions/action";
 import { ActionForm } from "../actions/form";
 import type { Database, Overview } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { Menu, MenuItem } from "../ui/menu";
 
@@ -132,7 +132,7 @@ function AttachForm({ name }: { name: string }) {
 
 /** @param rotating whether previous logins are in their grace period. */
 export function DatabaseMenu({ database, rotating, text }: { database: Database; rotating?: boolean; text?: string }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const { name, state, drop_at, applications } = database;
   if (useReadOnlyRegion() || state === "importing") return null;
   const item = (text: string, action: (cluster: Overview) => Action, destructive = false) => (

@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { shellWord } from "../actions/action";
 import { useDocument } from "../api/documents";
 import type { Connection, Database } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { CopyButton } from "../ui/copy";
 import { Notice } from "../ui/parts";
 import { databasePath } from "./actions";
@@ -38,7 +38,7 @@ function masked(text: string, { variables }: Connection): string {
 }
 
 export function Connect({ database }: { database: Database }) {
-  const { login, version } = useConsole();
+  const { login, version } = useDashboard();
   const [chosen, setApplication] = useState("");
   const application = database.applications.includes(chosen) ? chosen : "";
   const [driver, setDriver] = useState("URL");

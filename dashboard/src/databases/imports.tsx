@@ -3,7 +3,7 @@ import { useEffect, useRef } from "preact/hooks";
 import { shellLine } from "../actions/action";
 import { useDocument } from "../api/documents";
 import type { Database, Import, ImportList } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Command } from "../ui/copy";
 import { bytes, duration, number } from "../ui/format";
 import { Card, Notice } from "../ui/parts";
@@ -61,7 +61,7 @@ function ActiveImport({ status }: { status: Import }) {
 
 /** The list of databases is not polled, so it must be read again when an import changes its state. */
 function useRefreshOnChange(imports?: Import[]) {
-  const { refresh } = useConsole();
+  const { refresh } = useDashboard();
   const states = imports?.map(({ operation, state }) => `${operation} ${state}`).join();
   const previous = useRef(states);
   useEffect(() => {
@@ -72,7 +72,7 @@ function useRefreshOnChange(imports?: Import[]) {
 
 /** @param databases undefined until the list has been read. */
 export function Imports({ databases }: { databases?: Database[] }) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   const { value, error, status } = useDocument<ImportList>(login && "/v1/imports", { login, everyMs: POLL_MS });
   useRefreshOnChange(value?.imports);
   // An agent of an earlier release responds with 404.

@@ -2,7 +2,7 @@
 
 import { useDocument } from "../api/documents";
 import type { Database, DatabaseDetails } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
@@ -22,7 +22,7 @@ const STATES: Record<string, string> = {
 
 /** The list is not polled, because PostgreSQL reads the size of every file for it. */
 export function useDatabases() {
-  const { login, version } = useConsole();
+  const { login, version } = useDashboard();
   return useDocument<{ databases: Database[] }>(login && "/v1/databases", { login, version });
 }
 
@@ -36,7 +36,7 @@ function Remark({ state, drop_at }: Database) {
 }
 
 function RowActions({ database }: { database: Database }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const { name, state } = database;
   return (
     <div class="buttons end">
@@ -99,7 +99,7 @@ const LOGIN_COLUMNS: Column<DatabaseDetails["logins"][number]>[] = [
 ];
 
 function OneDatabase({ name }: { name: string }) {
-  const { login, version } = useConsole();
+  const { login, version } = useDashboard();
   const { value, error } = useDocument<DatabaseDetails>(databasePath(name), { login, version });
   const rotating = value?.logins.some(({ state }) => state === "previous");
   const actions = (
@@ -144,7 +144,7 @@ function OneDatabase({ name }: { name: string }) {
 }
 
 function AllDatabases() {
-  const { login, open, refresh } = useConsole();
+  const { login, open, refresh } = useDashboard();
   const { value, error } = useDatabases();
   const readOnly = useReadOnlyRegion();
   const actions = login && (
@@ -186,6 +186,6 @@ function AllDatabases() {
 }
 
 export function DatabasesTab({ route }: { route: Route }) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   return login && route.view ? <OneDatabase name={route.view} /> : <AllDatabases />;
 }

@@ -1,7 +1,7 @@
 // Reads the results of the health checks, and reports their problems on the Overview tab.
 import { useDocument, withQuery } from "../api/documents";
 import type { Health, HealthFinding, HealthReport, Maintenance, SiteReport } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { link } from "../shell/route";
 import { Notice } from "../ui/parts";
 
@@ -11,7 +11,7 @@ export const TONES: Record<HealthFinding["grade"], Health> = { OK: "good", WARN:
 
 /** Names and commands need a login. An API without a password refuses them to everybody. */
 export function useHealthReport(member: string, withNames: boolean) {
-  const { login, version } = useConsole();
+  const { login, version } = useDashboard();
   const options = { everyMs: POLL_MS, version };
   const path = withNames && login ? withQuery("/v1/health/details", { member }) : undefined;
   const details = useDocument<HealthReport>(path, { ...options, login });
@@ -21,11 +21,11 @@ export function useHealthReport(member: string, withNames: boolean) {
 }
 
 export function useMaintenance() {
-  return useDocument<Maintenance>("/v1/maintenance", { everyMs: POLL_MS, version: useConsole().version });
+  return useDocument<Maintenance>("/v1/maintenance", { everyMs: POLL_MS, version: useDashboard().version });
 }
 
 export function useSites() {
-  return useDocument<SiteReport>("/v1/sites", { everyMs: POLL_MS, version: useConsole().version });
+  return useDocument<SiteReport>("/v1/sites", { everyMs: POLL_MS, version: useDashboard().version });
 }
 
 function MemberNotice({ member, needsRestart }: { member: string; needsRestart: boolean }) {
@@ -44,7 +44,7 @@ function MemberNotice({ member, needsRestart }: { member: string; needsRestart: 
 export function HealthNotices() {
   const servers = useMaintenance().value?.members ?? [];
   // A request for a failed member would occupy one of the browser's six connections.
-  const members = useConsole().cluster.members.filter(({ trouble }) => !trouble);
+  const members = useDashboard().cluster.members.filter(({ trouble }) => !trouble);
   return (
     <>
       {members.map(({ name }) => (

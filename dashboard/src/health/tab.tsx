@@ -1,7 +1,7 @@
 // Shows the Health tab: the sites, the checks of each member, and the servers that run replaced binaries.
 import { shellLine } from "../actions/action";
 import type { HealthFinding } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Command } from "../ui/copy";
 import { sentence } from "../ui/format";
 import { Card, Mark, Page, Pending, Time } from "../ui/parts";
@@ -112,7 +112,7 @@ function Sites() {
 }
 
 export function HealthTab() {
-  const { members, witnesses = [], leader } = useConsole().cluster;
+  const { members, witnesses = [], leader } = useDashboard().cluster;
   const names = [...members, ...witnesses]
     .map(({ name }) => name)
     .sort((one, other) => Number(other === leader) - Number(one === leader));

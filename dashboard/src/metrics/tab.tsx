@@ -1,7 +1,7 @@
 // Shows the Metrics tab: charts of one member's recent history.
 import { useDocument, withQuery } from "../api/documents";
 import type { MetricHistory, MetricSample } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import type { Route } from "../shell/route";
 import { bytes, number } from "../ui/format";
 import { Card, Notice, Page, Pending } from "../ui/parts";
@@ -40,7 +40,7 @@ function withGaps({ samples, interval_seconds }: MetricHistory): MetricSample[] 
 }
 
 function Charts({ history, minutes }: { history: MetricHistory; minutes: number }) {
-  const { cluster } = useConsole();
+  const { cluster } = useDashboard();
   const samples = withGaps(history);
   const times = samples.map(({ time }) => Date.parse(time) / 1000);
   const end = times.at(-1) ?? Date.parse(cluster.time) / 1000;
@@ -80,7 +80,7 @@ function Charts({ history, minutes }: { history: MetricHistory; minutes: number 
 }
 
 export function MetricsTab({ route }: { route: Route }) {
-  const { leader } = useConsole().cluster;
+  const { leader } = useDashboard().cluster;
   const minutes = Number(route.query.get("minutes")) || DEFAULT_MINUTES;
   const path = withQuery("/v1/metrics/history", { member: route.query.get("member"), minutes: `${minutes}` });
   const { value, error } = useDocument<MetricHistory>(path, { everyMs: POLL_MS, version: leader });

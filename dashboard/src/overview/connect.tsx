@@ -5,7 +5,7 @@ import type { Overview, Topology } from "../api/types";
 import { Connect } from "../databases/connect";
 import { useDatabases } from "../databases/tab";
 import { Endpoints } from "../scale/stages";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
@@ -65,7 +65,7 @@ export function ConnectionStrings() {
 }
 
 export function ConnectCard({ topology }: { topology?: Topology }) {
-  const { cluster, open } = useConsole();
+  const { cluster, open } = useDashboard();
   const isReadOnly = Boolean(useReadOnlyRegion());
   const absent = cluster.members.filter(({ host }) => !host).map(({ name }) => name);
   return (

@@ -1,7 +1,7 @@
 // Shows the cluster's events, and the phases of the last changes of leader.
 import { total } from "../actions/cluster";
 import type { ClusterEvent } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { link, type Route } from "../shell/route";
 import { number } from "../ui/format";
 import { Card, Mark, Time } from "../ui/parts";
@@ -16,7 +16,7 @@ const PHASES: Record<string, string> = {
 };
 
 export function LastChange({ kind }: { kind: "failover" | "switchover" }) {
-  const event = useConsole().events.findLast((one) => one.kind === kind);
+  const event = useDashboard().events.findLast((one) => one.kind === kind);
   if (!event) return null;
   const phases = Object.entries(event.phases);
   const percent = (ms: number) => `${(100 * ms) / Math.max(1, total(event))}%`;
@@ -70,7 +70,7 @@ function EventList({ events, empty }: { events: ClusterEvent[]; empty: string })
 }
 
 export function RecentEvents() {
-  const { events } = useConsole();
+  const { events } = useDashboard();
   return (
     <Card title="Recent events" actions={<a href={link("overview", "events")}>All events</a>}>
       <EventList events={events.slice(-RECENT).reverse()} empty="No event has been recorded yet." />
@@ -80,7 +80,7 @@ export function RecentEvents() {
 
 export function AllEvents({ route }: { route: Route }) {
   const filter = route.query.get("filter") ?? "";
-  const found = useConsole().events.filter((one) =>
+  const found = useDashboard().events.filter((one) =>
     `${one.kind} ${one.text} ${one.reason} ${one.actor}`.toLowerCase().includes(filter.toLowerCase()),
   );
   return (

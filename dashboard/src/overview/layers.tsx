@@ -1,7 +1,7 @@
 // Draws the topology as four layers: routing, pooling, database and consensus.
 import { type ComponentChildren, toChildArray } from "preact";
 import type { Health, Overview, Pooler, Topology } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { link } from "../shell/route";
 import { duration, plural } from "../ui/format";
 import { Mark } from "../ui/parts";
@@ -80,7 +80,7 @@ function Status({ status: [health, text], subject }: { status: [Health, string];
 
 /** A witness appears in no other layer, so its state is shown here. */
 function EtcdNode({ name, etcd }: { name: string; etcd: string }) {
-  const witness = useConsole().cluster.witnesses?.find((one) => one.name === name);
+  const witness = useDashboard().cluster.witnesses?.find((one) => one.name === name);
   return (
     <li class="node">
       <h4>
@@ -100,7 +100,7 @@ function EtcdNode({ name, etcd }: { name: string; etcd: string }) {
 }
 
 export function Diagram({ topology }: { topology?: Topology }) {
-  const { cluster } = useConsole();
+  const { cluster } = useDashboard();
   const { proxies, poolers, members, etcd_state, membership } = cluster;
   const isReadOnly = Boolean(useReadOnlyRegion());
   const scale = <a href={link("scale")}>Open Scale</a>;

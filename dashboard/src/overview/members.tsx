@@ -3,7 +3,7 @@
 import { MEMBER_ACTIONS, whyNot } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import type { Member } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { link } from "../shell/route";
 import { bytes, sentence } from "../ui/format";
@@ -17,7 +17,7 @@ const ROLES: Record<string, string> = { leader: "primary", replica: "standby", s
 export const isFenced = ({ guard, watchdog }: Member) => /armed|ready/.test(`${guard} ${watchdog}`);
 
 function MemberAction({ what, name }: { what: Choice; name: string }) {
-  const { cluster, events } = useConsole();
+  const { cluster, events } = useDashboard();
   const member = cluster.members.find((one) => one.name === name);
   const readOnly = useReadOnlyRegion();
   if (!member) return <p>{name} is no longer a member of the cluster.</p>;
@@ -31,7 +31,7 @@ function MemberAction({ what, name }: { what: Choice; name: string }) {
 }
 
 function MemberMenu({ name, leads }: { name: string; leads: boolean }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const item = (what: Choice) => (
     <MenuItem
       destructive={what === "Reinitialize"}
@@ -63,7 +63,7 @@ function eligibility(member: Member, leads: boolean): string | undefined {
 }
 
 export function MemberNode({ member }: { member: Member }) {
-  const { cluster } = useConsole();
+  const { cluster } = useDashboard();
   const { name, role, state, host, port, upstream, trouble, waiting } = member;
   const leads = name === cluster.leader;
   const streams = !leads && upstream && !trouble && !waiting;

@@ -1,7 +1,7 @@
 // States the condition of the cluster in one sentence, and shows the progress of a change of leader.
 import type { Member, Overview, Topology } from "../api/types";
 import { STAGES } from "../scale/stages";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { duration, plural } from "../ui/format";
 import { Banner, Details, Mark, Time } from "../ui/parts";
 import { type Column, Table } from "../ui/table";
@@ -32,7 +32,7 @@ function LeaderChange({ kind, phase }: NonNullable<Overview["leader_change"]>) {
 }
 
 export function State({ topology }: { topology?: Topology }) {
-  const { cluster, error } = useConsole();
+  const { cluster, error } = useDashboard();
   const { pause } = cluster.tamada;
   const { since, scheduled_switchover, leader_change } = cluster;
   return (
@@ -89,7 +89,7 @@ const INTERNALS: Column<Member>[] = [
 ];
 
 export function Internals() {
-  const { cluster } = useConsole();
+  const { cluster } = useDashboard();
   return (
     <Details summary="Internal details">
       <Table label="Internal details" rows={cluster.members} columns={INTERNALS} keyOf={({ name }) => name} />

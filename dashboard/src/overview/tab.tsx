@@ -6,7 +6,7 @@ import { ActiveOperations, OperationHistory } from "../actions/operation";
 import { HealthNotices } from "../health/reports";
 import { RegionCard } from "../region/card";
 import { useTopology } from "../scale/stages";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Allowed } from "../shell/roles";
 import { link, type Route } from "../shell/route";
 import { Menu, MenuItem } from "../ui/menu";
@@ -21,7 +21,7 @@ import { Tiles } from "./tiles";
 const TOPOLOGY_POLL_MS = 5000;
 
 function ClusterActions() {
-  const { cluster, open } = useConsole();
+  const { cluster, open } = useDashboard();
   return (
     <>
       <Allowed to="operator">
@@ -59,7 +59,7 @@ const LEGEND = (
 );
 
 export function OverviewTab({ route }: { route: Route }) {
-  const { error, region } = useConsole();
+  const { error, region } = useDashboard();
   const { value: topology } = useTopology(route.view ? undefined : TOPOLOGY_POLL_MS);
   if (route.view === "events") {
     const back = (

@@ -1,7 +1,7 @@
 // Shows the leader's latest key figures. Each of them links to the charts.
 import { useDocument } from "../api/documents";
 import type { MetricHistory } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { link } from "../shell/route";
 import { bytes, number } from "../ui/format";
 
@@ -32,7 +32,7 @@ function Tile({ title, value, limit, format }: Props) {
 }
 
 export function Tiles() {
-  const { leader } = useConsole().cluster;
+  const { leader } = useDashboard().cluster;
   const { value, error, status } = useDocument<MetricHistory>("/v1/metrics/history?minutes=1", {
     everyMs: POLL_MS,
     version: leader,

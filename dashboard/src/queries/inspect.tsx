@@ -2,11 +2,11 @@
 import { useEffect, useState } from "preact/hooks";
 import { type Answer, onMember, send } from "../api/requests";
 import type { Inspection } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { duration } from "../ui/format";
 
 export function Inspect({ member, reason }: { member: string; reason?: string }) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   const [answer, setAnswer] = useState<Answer>();
   const ask = () => {
     if (login) send(login, onMember(member, "/ui/inspect")).then(setAnswer);

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useDocument, useSettled, withQuery } from "../api/documents";
 import type { HeaviestQueries, LogExcerpt, RunningQueries } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Private } from "../shell/login";
 import { link, type Route } from "../shell/route";
 import { Page, Pending, Views } from "../ui/parts";
@@ -40,7 +40,7 @@ interface Props<T> {
 }
 
 function Polled<T>({ route, path, query, filters, show }: Props<T>) {
-  const { cluster, login } = useConsole();
+  const { cluster, login } = useDashboard();
   const [isLive, setLive] = useState(true);
   const member = route.query.get("member");
   const { value, error, status } = useDocument<T>(withQuery(path, { member, ...query }), {

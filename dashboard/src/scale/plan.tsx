@@ -5,7 +5,7 @@ import { etcdAnswers, leaderIsStable } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { useDocument } from "../api/documents";
 import type { Config, TopologyPlan, TopologyRequest } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Private } from "../shell/login";
 import { Details, Notice, Pending } from "../ui/parts";
 import { Breakdown, Resources } from "./cost";
@@ -27,13 +27,13 @@ export function Bullets({ title, items }: { title?: string; items: string[] }) {
 }
 
 function usePlan(request: TopologyRequest) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   return useDocument<TopologyPlan>(login && "/v1/topology/plan", { login, body: request });
 }
 
 /** @param offered the plan with the default options, which is shown until the agent has planned the chosen ones. */
 export function PlanForm({ offered }: { offered: TopologyPlan }) {
-  const { cluster, login, close } = useConsole();
+  const { cluster, login, close } = useDashboard();
   const [request, setRequest] = useState(offered.request);
   const { value: planned, error } = usePlan(request);
   const plan = planned ?? offered;

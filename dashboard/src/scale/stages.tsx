@@ -1,7 +1,7 @@
 // Names the stages of the topology, and shows the current stage and its addresses.
 import { useDocument } from "../api/documents";
 import type { Topology } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Facts } from "../ui/parts";
 
 export const STAGES = [
@@ -13,7 +13,7 @@ export const STAGES = [
 
 /** @param everyMs undefined requests nothing. */
 export function useTopology(everyMs?: number) {
-  const { version } = useConsole();
+  const { version } = useDashboard();
   return useDocument<Topology>(everyMs ? "/v1/topology" : undefined, { everyMs, version });
 }
 

@@ -3,7 +3,7 @@
 import { isActive, OperationCard, OperationHistory } from "../actions/operation";
 import { useDocument } from "../api/documents";
 import type { JoinCommand, Operation, Topology, TopologyPlan, TopologyPlans } from "../api/types";
-import { useConsole, useReadOnlyRegion } from "../shell/context";
+import { useDashboard, useReadOnlyRegion } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed } from "../shell/roles";
 import { Command } from "../ui/copy";
@@ -18,7 +18,7 @@ const POLL_MS = 2000;
 const PLANS_POLL_MS = 15_000;
 
 function Offer({ plan, isNext }: { plan: TopologyPlan; isNext: boolean }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   return (
     <Card title={plan.title} actions={<span class="tag">Stage {plan.to_stage}</span>}>
       {plan.recommended_for && <p class="quiet">Recommended for: {plan.recommended_for}</p>}
@@ -42,7 +42,7 @@ function Offer({ plan, isNext }: { plan: TopologyPlan; isNext: boolean }) {
 }
 
 function Join() {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   const { value, error } = useDocument<JoinCommand>("/v1/topology/join-command", { login, body: {} });
   if (!value) return <Pending error={error} />;
   return (
@@ -56,7 +56,7 @@ function Join() {
 }
 
 function AwaitedNode({ name }: { name: string }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const command = (
     <Private reason="The command contains a token that admits a node to the cluster." to="admin">
       <Join />
@@ -77,7 +77,7 @@ function AwaitedNode({ name }: { name: string }) {
 }
 
 function LastChange({ operation, checkpoint }: { operation: Operation; checkpoint: Topology["checkpoint"] }) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const { state, result, updated_at } = operation;
   const outcome = state === "succeeded" ? "succeeded" : state === "failed" ? "failed" : "was cancelled";
   return (
@@ -120,7 +120,7 @@ function Components({ topology: { pooling, routing, replicas, ha, provisioner } 
 }
 
 export function ScaleTab() {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const { value: topology, error } = useTopology(POLL_MS);
   const readOnly = useReadOnlyRegion();
   const operation = topology?.operation;

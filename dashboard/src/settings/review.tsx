@@ -5,7 +5,7 @@ import { configure } from "../actions/cluster";
 import { ActionForm } from "../actions/form";
 import { useDocument } from "../api/documents";
 import type { Config, ConfigPreview } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { useMay } from "../shell/roles";
 import { Notice } from "../ui/parts";
 import { flatten } from "./patch";
@@ -35,7 +35,7 @@ export function Changes({ changes }: { changes: Change[] }) {
 }
 
 export function Review({ config, patch, onApplied }: { config: Config; patch: Config; onApplied: () => void }) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   const { value: preview, error } = useDocument<ConfigPreview>(login && "/v1/config/preview", {
     login,
     body: { patch },
@@ -88,7 +88,7 @@ interface BarProps {
 
 /** Appears at the bottom of the window while there are edits. */
 export function ReviewBar({ config, patch, problem, onDiscard }: BarProps) {
-  const { open } = useConsole();
+  const { open } = useDashboard();
   const mayEdit = useMay("admin");
   const count = flatten(patch).length;
   if (!mayEdit || (count === 0 && !problem)) return null;

@@ -5,7 +5,7 @@ import { ActionForm } from "../actions/form";
 import { ActiveOperations } from "../actions/operation";
 import { useDocument } from "../api/documents";
 import type { Config, ConfigChangeList } from "../api/types";
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { Private } from "../shell/login";
 import { Allowed, useMay } from "../shell/roles";
 import { link, type Route } from "../shell/route";
@@ -18,7 +18,7 @@ const POLL_MS = 5000;
 const VIEWS = { "": "Form", json: "JSON", history: "History" };
 
 function History() {
-  const { login, version } = useConsole();
+  const { login, version } = useDashboard();
   const { value, error } = useDocument<ConfigChangeList>("/v1/config/history", { login, version });
   if (!value) return <Pending error={error} />;
   return (
@@ -42,7 +42,7 @@ function History() {
 }
 
 function PendingRestarts() {
-  const { cluster, open } = useConsole();
+  const { cluster, open } = useDashboard();
   const names = cluster.members.filter((member) => member.pending_restart).map(({ name }) => name);
   if (names.length === 0) return null;
   const restart = () => open("Rolling restart", <ActionForm action={(now) => rollingRestart(now, true)} />);
@@ -61,7 +61,7 @@ function PendingRestarts() {
 }
 
 export function SettingsTab({ route }: { route: Route }) {
-  const { version, region } = useConsole();
+  const { version, region } = useDashboard();
   const mayEdit = useMay("admin");
   const { value: config, error } = useDocument<Config>("/config", { everyMs: POLL_MS, version });
   return (

@@ -4,7 +4,7 @@ import { useContext } from "preact/hooks";
 import type { Login } from "../api/requests";
 import type { ClusterEvent, Operation, Overview, Region } from "../api/types";
 
-export interface Console {
+export interface Dashboard {
   cluster: Overview;
   /** Why `cluster` is out of date. */
   error?: string;
@@ -21,14 +21,14 @@ export interface Console {
   close: () => void;
 }
 
-export const ConsoleContext = createContext<Console | undefined>(undefined);
+export const DashboardContext = createContext<Dashboard | undefined>(undefined);
 
-export function useConsole(): Console {
-  return useContext(ConsoleContext) as Console;
+export function useDashboard(): Dashboard {
+  return useContext(DashboardContext) as Dashboard;
 }
 
 /** Returns this region if it accepts no writes. The other region then manages the databases and the backups. */
 export function useReadOnlyRegion(): Region | undefined {
-  const { region } = useConsole();
+  const { region } = useDashboard();
   return region?.role === "primary" ? undefined : region;
 }

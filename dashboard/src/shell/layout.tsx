@@ -16,7 +16,7 @@ import { SettingsTab } from "../settings/tab";
 import { sentence } from "../ui/format";
 import { Icon, type IconName } from "../ui/icons";
 import { Mark, Notice } from "../ui/parts";
-import { useConsole } from "./context";
+import { useDashboard } from "./context";
 import { LoginForm } from "./login";
 import { useMay } from "./roles";
 import { link, type Route, useRoute } from "./route";
@@ -43,7 +43,7 @@ function isHealthySingleServer({ health, members, pause }: Overview): boolean {
 }
 
 export function Layout() {
-  const { cluster, error, operations, region, login, setLogin, open, close } = useConsole();
+  const { cluster, error, operations, region, login, setLogin, open, close } = useDashboard();
   const route = useRoute();
   const [tab, Content] = TABS.find(([name]) => name === route.tab) ?? OVERVIEW;
   const main = useRef<HTMLElement>(null);

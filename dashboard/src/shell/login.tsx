@@ -4,11 +4,11 @@ import { useState } from "preact/hooks";
 import { type Login, type Role, send } from "../api/requests";
 import { Icon } from "../ui/icons";
 import { Notice } from "../ui/parts";
-import { useConsole } from "./context";
+import { useDashboard } from "./context";
 import { useMay } from "./roles";
 
 export function LoginForm({ onLogin }: { onLogin?: () => void }) {
-  const { cluster, setLogin } = useConsole();
+  const { cluster, setLogin } = useDashboard();
   function accept(login: Login) {
     setLogin(login);
     onLogin?.();
@@ -83,7 +83,7 @@ export function Private({
   to?: Role;
   children: ComponentChildren;
 }) {
-  const { login } = useConsole();
+  const { login } = useDashboard();
   const may = useMay(to);
   if (!may)
     return (

@@ -2,13 +2,13 @@
 import type { ComponentChildren } from "preact";
 import type { Request, Role } from "../api/requests";
 import type { Operation } from "../api/types";
-import { useConsole } from "./context";
+import { useDashboard } from "./context";
 
 const ROLES: Role[] = ["viewer", "operator", "admin"];
 
 /** Before a login everything is offered, because each action asks for one. */
 export function useMay(needed: Role): boolean {
-  const role = useConsole().login?.role ?? "admin";
+  const role = useDashboard().login?.role ?? "admin";
   return ROLES.indexOf(role) >= ROLES.indexOf(needed);
 }
 

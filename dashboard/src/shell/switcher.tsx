@@ -4,7 +4,7 @@ import type { ClusterInfo, Overview } from "../api/types";
 import { address, plural } from "../ui/format";
 import { Menu, MenuItem, MenuLink } from "../ui/menu";
 import { Mark, type Tone } from "../ui/parts";
-import { useConsole } from "./context";
+import { useDashboard } from "./context";
 import { LoginForm } from "./login";
 
 const TONES: Record<string, Tone> = { running: "good", degraded: "warning", unavailable: "critical", creating: "busy" };
@@ -24,7 +24,7 @@ function previousDashboard({ members }: Overview): URL | undefined {
 }
 
 function Clusters({ tab }: { tab: string }) {
-  const { cluster, login, open, close } = useConsole();
+  const { cluster, login, open, close } = useDashboard();
   const { value, error, status } = useDocument<{ clusters: ClusterInfo[] }>(login && "/v1/clusters", { login });
   if (!login)
     return (
@@ -71,7 +71,7 @@ function Clusters({ tab }: { tab: string }) {
 }
 
 export function ClusterSwitcher({ tab }: { tab: string }) {
-  const { cluster, error } = useConsole();
+  const { cluster, error } = useDashboard();
   const button = (
     <>
       <Mark health={error ? "critical" : cluster.health} />

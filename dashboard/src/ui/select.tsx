@@ -1,5 +1,5 @@
 // Contains the selection lists whose values are part of the URL.
-import { useConsole } from "../shell/context";
+import { useDashboard } from "../shell/context";
 import { type Route, setQuery } from "../shell/route";
 
 interface Props {
@@ -43,7 +43,7 @@ export function QuerySearch({ route, name, label }: Omit<Props, "options">) {
 }
 
 export function MemberSelect({ route }: { route: Route }) {
-  const { members, leader, tamada } = useConsole().cluster;
+  const { members, leader, tamada } = useDashboard().cluster;
   const first: [string, string] = ["", leader ? `Leader (${leader})` : `This member (${tamada.member})`];
   const options = [first, ...members.map(({ name }): [string, string] => [name, name])];
   return <QuerySelect route={route} name="member" label="Member" options={options} />;
