@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  tamada restore --to-dir /var/tmp/rescue --at 30m-ago",
+            "  tamada restore --to-dir /var/tmp/rescue --read-only --at 30m-ago",
             "  tamada restore --in-place --at 2027-01-31T14:30"
         })
 public final class RestoreCommand extends DcsCommand {
