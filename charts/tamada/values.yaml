@@ -16,6 +16,9 @@ database:
   extensions: []
   initScripts: {}
 
+# Further databases, each with its own owner and Secret, such as {name: blog, extensions: [citext]}.
+extraDatabases: []
+
 auth:
   password: ""
   existingSecret: ""

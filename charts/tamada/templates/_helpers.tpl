@@ -15,6 +15,22 @@
 {{ .Values.database.owner | default .Values.database.name }}
 {{- end }}
 
+{{/*
+Lists all databases as JSON, beginning with the value `database`. `suffix` ends the name of the application's Secret, `key` is
+the key of the password in the cluster's Secret, and `path` and `passwordPath` name the values in messages.
+*/}}
+{{- define "tamada.databases" -}}
+{{- $first := dict "owner" (include "tamada.owner" .) "password" (toString .Values.auth.password) "suffix" "-app" "key" "DB_PASSWORD" "path" "database" "passwordPath" "auth.password" }}
+{{- $all := list (merge $first (pick .Values.database "name" "extensions")) }}
+{{- range $index, $item := .Values.extraDatabases }}
+{{- $path := printf "extraDatabases[%d]" $index }}
+{{- $database := dict "name" .name "owner" (.owner | default .name) "extensions" (.extensions | default list) "password" (.password | default "") }}
+{{- $names := dict "suffix" (print "-app-" (lower .name | replace "_" "-")) "key" (print "DB_PASSWORD_" .name) "path" $path "passwordPath" (print $path ".password") }}
+{{- $all = append $all (merge $database $names) }}
+{{- end }}
+{{- toJson $all }}
+{{- end }}
+
 {{- define "tamada.clusterSecret" -}}
 {{ .Values.auth.existingSecret | default (printf "%s-cluster" (include "tamada.name" .)) }}
 {{- end }}

@@ -18,9 +18,11 @@ tamada:
     - {{ quote . }}
     {{- end }}
   databases:
-    - name: {{ quote .Values.database.name }}
-      owner: {{ include "tamada.owner" . | quote }}
-      extensions: {{ toJson .Values.database.extensions }}
+    {{- range include "tamada.databases" . | fromJsonArray }}
+    - name: {{ quote .name }}
+      owner: {{ quote .owner }}
+      extensions: {{ toJson .extensions }}
+    {{- end }}
   pooling:
     pool_mode: {{ .Values.pooling.mode }}
     default_pool_size: {{ int .Values.pooling.poolSize }}
@@ -46,6 +48,12 @@ metadata:
 data:
   replicas: {{ quote .Values.replicas }}
   owner: {{ include "tamada.owner" . | quote }}
+  {{- with include "tamada.databases" . | fromJsonArray | rest }}
+  extra-databases: |
+    {{- range . }}
+    {{ .name }} {{ .owner }} /etc/tamada/secrets/{{ .key }}
+    {{- end }}
+  {{- end }}
   config.json: {{ mergeOverwrite (include "tamada.config" . | fromYaml) (deepCopy .Values.config) | toRawJson | quote }}
   {{- if not (or .Values.replication (hasKey .Values.config "synchronous_mode")) }}
   default-mode: ""

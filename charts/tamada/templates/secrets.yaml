@@ -36,7 +36,7 @@ data: {{ toJson (last .) }}
 {{- end }}
 
 {{- $name := include "tamada.name" . }}
-{{- $password := "" }}
+{{- $databases := include "tamada.databases" . | fromJsonArray }}
 {{- if not .Values.auth.existingSecret }}
 {{- $cluster := deepCopy (dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "tamada.clusterSecret" .))) }}
 {{- if and (not $cluster) (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) }}
@@ -45,32 +45,38 @@ data: {{ toJson (last .) }}
 {{- range list "CLUSTER_SECRET" "POSTGRES_SUPERUSER_PASSWORD" "POSTGRES_REPLICATION_PASSWORD" }}
 {{- $_ := set $cluster . (get $cluster . | default (randAlphaNum 40 | b64enc)) }}
 {{- end }}
-{{- $password = toString .Values.auth.password | default (get $cluster "DB_PASSWORD" | b64dec) | default (randAlphaNum 32) }}
-{{- include "tamada.passwordSecret" (list . "-cluster" (set $cluster "DB_PASSWORD" (b64enc $password))) }}
+{{- range $databases }}
+{{- $_ := set . "password" (.password | default (get $cluster .key | b64dec) | default (randAlphaNum 32)) }}
+{{- $_ := set $cluster .key (b64enc .password) }}
+{{- end }}
+{{- include "tamada.passwordSecret" (list . "-cluster" $cluster) }}
 {{- end }}
 
-{{- $login := include "tamada.owner" . }}
-{{- $app := dict "DB_USER" $login "DB_NAME" .Values.database.name "DB_SSLMODE" "require" }}
-{{- if $password }}
-{{- $login = printf "%s:%s" $login (urlquery $password | replace "+" "%20") }}
-{{- $_ := set $app "DB_PASSWORD" $password }}
-{{- end }}
 {{- $host := printf "%s.%s.svc" $name .Release.Namespace }}
 {{- $readHost := printf "%s-ro.%s.svc" $name .Release.Namespace }}
 {{- $url := "postgresql://%s@%s:%d/%s?sslmode=require" }}
+{{- range $databases }}
+{{- $login := .owner }}
+{{- $app := dict "DB_USER" $login "DB_NAME" .name "DB_SSLMODE" "require" }}
+{{- if .password }}
+{{- $login = printf "%s:%s" $login (urlquery .password | replace "+" "%20") }}
+{{- $_ := set $app "DB_PASSWORD" .password }}
+{{- end }}
 {{- $_ := set $app "DB_HOST" $host }}
-{{- $_ := set $app "DB_PORT" (toString .Values.service.port) }}
-{{- $_ := set $app "DATABASE_URL" (printf $url $login $host (int .Values.service.port) .Values.database.name) }}
-{{- $_ := set $app "DATABASE_READ_ONLY_URL" (printf $url $login $readHost (int .Values.readOnlyService.port) .Values.database.name) }}
+{{- $_ := set $app "DB_PORT" (toString $.Values.service.port) }}
+{{- $_ := set $app "DATABASE_URL" (printf $url $login $host (int $.Values.service.port) .name) }}
+{{- $_ := set $app "DATABASE_READ_ONLY_URL" (printf $url $login $readHost (int $.Values.readOnlyService.port) .name) }}
 {{- range $key, $value := $app }}
 {{- $_ := set $app $key (b64enc $value) }}
 {{- end }}
-{{- if $password }}
-{{- include "tamada.passwordSecret" (list . "-app" $app) }}
+{{- if .password }}
+{{- include "tamada.passwordSecret" (list $ .suffix $app) }}
 {{- else }}
+---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "tamada.metadata" (list . "-app") | nindent 2 }}
+  {{- include "tamada.metadata" (list $ .suffix) | nindent 2 }}
 data: {{ toJson $app }}
+{{- end }}
 {{- end }}

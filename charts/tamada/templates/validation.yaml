@@ -3,16 +3,25 @@
 {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,43}[a-z0-9])?$" $name) }}
 {{- fail (printf "name: found %q, expected at most 45 lowercase letters, digits and hyphens, beginning with a letter. Set fullnameOverride." $name) }}
 {{- end }}
-{{- range $key, $value := dict "name" .Values.database.name "owner" (include "tamada.owner" .) }}
+{{- $taken := dict }}
+{{- range $database := include "tamada.databases" . | fromJsonArray }}
+{{- range $key, $value := pick . "name" "owner" }}
 {{- if regexMatch "^(postgres|template[01]|pgbouncer|replicator|public|none|pg_.*|tamada_pooler)$" $value }}
-{{- fail (printf "database.%s: found the reserved name %q, expected the name of the application" $key $value) }}
+{{- fail (printf "%s.%s: found the reserved name %q, expected the name of the application" $database.path $key $value) }}
 {{- end }}
 {{- end }}
-{{- if and .Values.auth.password .Values.auth.existingSecret }}
-{{- fail "auth: found both password and existingSecret, expected one of them" }}
+{{- range $kind, $value := dict "name" .name "owner" .owner "Secret" (print $name .suffix) }}
+{{- with get $taken (print $kind "/" $value) }}
+{{- fail (printf "%s: found the %s %q, which %s has too, expected another one for each application" $database.path $kind $value .) }}
 {{- end }}
-{{- if ne (toString .Values.auth.password) (trim (toString .Values.auth.password) | replace "\n" "") }}
-{{- fail "auth.password: found a line break or surrounding white space, expected one line" }}
+{{- $_ := set $taken (print $kind "/" $value) $database.path }}
+{{- end }}
+{{- if and .password $.Values.auth.existingSecret }}
+{{- fail (printf "%s: found both password and %s, expected one of them" (trimSuffix ".password" .passwordPath) (ternary "existingSecret" "auth.existingSecret" (eq .path "database"))) }}
+{{- end }}
+{{- if ne .password (trim .password | replace "\n" "") }}
+{{- fail (printf "%s: found a line break or surrounding white space, expected one line" .passwordPath) }}
+{{- end }}
 {{- end }}
 {{- if and (eq .Values.replication "strict") (eq (int .Values.replicas) 1) }}
 {{- fail "replication: found strict with one pod, where no commit would finish, expected another mode or more replicas" }}

@@ -5,6 +5,7 @@ import io.tamada.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// The files that the chart mounts from its ConfigMap and its Secret. The kubelet of each pod
 /// replaces them at another moment, usually within a minute after `helm upgrade`.
@@ -12,6 +13,14 @@ record ReleaseFiles(Path directory) {
 
     /// The role of the application.
     record OwnerLogin(String role, Secret password) {}
+
+    /// An item of the value `extraDatabases`.
+    record ExtraDatabase(String name, String owner, Path passwordFile) {
+
+        OwnerLogin login() throws IOException {
+            return new OwnerLogin(owner, new Secret(TextFile.read(passwordFile).stripTrailing()));
+        }
+    }
 
     int replicas() throws IOException {
         return Integer.parseInt(read("replicas"));
@@ -29,6 +38,18 @@ record ReleaseFiles(Path directory) {
 
     OwnerLogin owner() throws IOException {
         return new OwnerLogin(read("owner"), new Secret(read("password")));
+    }
+
+    /// Each line of the file has the three fields of one database.
+    List<ExtraDatabase> extraDatabases() throws IOException {
+        if (!Files.exists(directory.resolve("extra-databases"))) {
+            return List.of();
+        }
+        return read("extra-databases")
+                .lines()
+                .map(line -> line.split(" ", 3))
+                .map(fields -> new ExtraDatabase(fields[0], fields[1], Path.of(fields[2])))
+                .toList();
     }
 
     private String read(String name) throws IOException {

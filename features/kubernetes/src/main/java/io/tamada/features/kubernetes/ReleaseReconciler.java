@@ -14,6 +14,8 @@ import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +44,7 @@ final class ReleaseReconciler {
     private String appliedConfig = "";
     private boolean hadDefaultMode;
     private ReleaseFiles.@Nullable OwnerLogin appliedOwner;
+    private final Map<ReleaseFiles.ExtraDatabase, ReleaseFiles.OwnerLogin> appliedExtraOwners = new HashMap<>();
     private boolean hasAppliedPooling;
     private volatile boolean hasRun;
 
@@ -71,6 +74,7 @@ final class ReleaseReconciler {
         attempt("pooling.enabled", view, this::applyPooling);
         if (view.runningPrimary() != null) {
             attempt("the application's password", view, this::applyPassword);
+            attempt("extraDatabases", view, this::applyExtraPasswords);
             hasRun = true;
         }
         if (!problems.isEmpty()) {
@@ -124,36 +128,81 @@ final class ReleaseReconciler {
         hasAppliedPooling = true;
     }
 
-    /// An unchanged password is not set again, because a new salt breaks the clients of the
-    /// poolers.
     private void applyPassword(ClusterView view) throws IOException, SqlFailure {
         ReleaseFiles.OwnerLogin owner = files.owner();
         if (owner.equals(appliedOwner)) {
             return;
         }
-        String password = owner.password().reveal();
-        if (password.isEmpty()) {
-            throw ProblemException.invalidRequest(
-                    "DB_PASSWORD: found nothing, expected a password");
-        }
         try (SqlSession session = LeaderSessions.open(pod.context(), view, LocalPod.TIMEOUT)) {
-            List<SqlRow> roles =
-                    session.rows(
-                            "SELECT coalesce(rolpassword, '') FROM pg_catalog.pg_authid WHERE rolname = ?",
-                            owner.role());
-            if (roles.isEmpty()
-                    || !SqlSession.isScramVerifierOf(roles.getFirst().text(1), password)) {
-                session.execute(
-                        "SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic");
-                session.execute(
-                        "%s ROLE %s LOGIN PASSWORD %s"
-                                .formatted(
-                                        roles.isEmpty() ? "CREATE" : "ALTER",
-                                        SqlSession.identifier(owner.role()),
-                                        SqlSession.literal(SqlSession.scramVerifier(password))));
-                LOG.info("The role {} now has the password from the Secret.", owner.role());
-            }
+            setPassword(session, owner, "DB_PASSWORD");
         }
         appliedOwner = owner;
+    }
+
+    /// The problem of one database does not keep the others from getting their passwords.
+    private void applyExtraPasswords(ClusterView view) throws IOException {
+        List<ReleaseFiles.ExtraDatabase> databases = files.extraDatabases();
+        appliedExtraOwners.keySet().retainAll(databases);
+        List<String> failures = new ArrayList<>();
+        for (ReleaseFiles.ExtraDatabase database : databases) {
+            try {
+                applyExtraPassword(view, database);
+            } catch (IOException | SqlFailure | ProblemException failure) {
+                failures.add("%s: %s".formatted(database.name(), failure.getMessage()));
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw ProblemException.unavailable(String.join("; ", failures));
+        }
+    }
+
+    /// The leader creates the database and its owner, and refuses a role that has privileges in
+    /// other databases. Such a role must not get the application's password.
+    private void applyExtraPassword(ClusterView view, ReleaseFiles.ExtraDatabase database)
+            throws IOException, SqlFailure {
+        ReleaseFiles.OwnerLogin owner = database.login();
+        if (owner.equals(appliedExtraOwners.get(database))) {
+            return;
+        }
+        try (SqlSession session = LeaderSessions.open(pod.context(), view, LocalPod.TIMEOUT)) {
+            if (session.rows(
+                            "SELECT datname FROM pg_catalog.pg_database JOIN pg_catalog.pg_roles r ON r.oid = datdba WHERE datname = ? AND rolname = ? AND NOT rolsuper",
+                            database.name(),
+                            owner.role())
+                    .isEmpty()) {
+                throw ProblemException.unavailable(
+                        "the leader has not yet created this database for the ordinary role %s; if this lasts, run tamada doctor"
+                                .formatted(owner.role()));
+            }
+            setPassword(session, owner, String.valueOf(database.passwordFile().getFileName()));
+        }
+        appliedExtraOwners.put(database, owner);
+    }
+
+    /// An unchanged password is not set again, because a new salt breaks the clients of the
+    /// poolers.
+    ///
+    /// @param key the key of the password in the Secret.
+    private static void setPassword(SqlSession session, ReleaseFiles.OwnerLogin owner, String key)
+            throws SqlFailure {
+        String password = owner.password().reveal();
+        if (password.isEmpty()) {
+            throw ProblemException.invalidRequest(key + ": found nothing, expected a password");
+        }
+        List<SqlRow> roles =
+                session.rows(
+                        "SELECT coalesce(rolpassword, '') FROM pg_catalog.pg_authid WHERE rolname = ?",
+                        owner.role());
+        if (roles.isEmpty() || !SqlSession.isScramVerifierOf(roles.getFirst().text(1), password)) {
+            session.execute(
+                    "SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic");
+            session.execute(
+                    "%s ROLE %s LOGIN PASSWORD %s"
+                            .formatted(
+                                    roles.isEmpty() ? "CREATE" : "ALTER",
+                                    SqlSession.identifier(owner.role()),
+                                    SqlSession.literal(SqlSession.scramVerifier(password))));
+            LOG.info("The role {} now has the password from the Secret.", owner.role());
+        }
     }
 }
