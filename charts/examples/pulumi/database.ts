@@ -1,13 +1,15 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { createInstance, SharedInstance } from "./instance";
 
 export interface DatabaseConfig {
   name: string;
   namespace?: string;
   owner?: string;
-  /** The name of the Helm release. Each database has a release of its own. */
+  /** The Helm release that this database shares with all that name it in this namespace. By default, it gets its own. */
   instance?: string;
   extensions?: string[];
+  /** The size of each volume of the instance. */
   storageSize?: string;
 }
 
@@ -22,33 +24,28 @@ export interface DatabaseResult {
   secret: k8s.core.v1.Secret;
 }
 
-/** Creates a highly available cluster with one database. */
+const sharedInstances = new Map<string, SharedInstance>();
+
+/** Returns the release of the database, and the ends of the names that its Secret has in Pulumi and in Kubernetes. */
+function place(namespace: string, config: DatabaseConfig): [k8s.helm.v3.Release, string, string] {
+  const { instance: name, storageSize } = config;
+  const database = { name: config.name, owner: config.owner ?? "", extensions: config.extensions ?? [] };
+  const label = config.name.toLowerCase().replaceAll("_", "-");
+  if (!name) {
+    const own = `postgres-${label}`;
+    return [createInstance(namespace, own, Promise.resolve({ database, storageSize })), own, "app"];
+  }
+  const instance = sharedInstances.get(`${namespace}/${name}`) ?? new SharedInstance(namespace, name);
+  sharedInstances.set(`${namespace}/${name}`, instance);
+  instance.add(database, storageSize);
+  return [instance.release, `${name}/${label}`, `app-${label}`];
+}
+
+/** Creates a database with its own login, and the instance for it unless that exists. */
 export function createDatabase(config: DatabaseConfig): DatabaseResult {
-  const settings = new pulumi.Config();
   const namespace = config.namespace ?? "default";
-  const name = config.instance ?? `postgres-${config.name.toLowerCase().replaceAll("_", "-")}`;
-
-  // Unlike a Chart resource, a Release keeps the generated passwords and runs the hook for the final backup.
-  const release = new k8s.helm.v3.Release(`${namespace}-${name}`, {
-    name,
-    namespace,
-    chart: settings.get("postgres_chart") ?? "../../tamada",
-    values: {
-      image: { repository: settings.get("postgres_image") ?? "tamada" },
-      database: { name: config.name, owner: config.owner ?? "", extensions: config.extensions ?? [] },
-      postgresql: { version: settings.getNumber("postgres_version") ?? 17 },
-      storage: {
-        size: config.storageSize ?? settings.get("postgres_default_storage_size") ?? "10Gi",
-        className: settings.get("postgres_storage_class") ?? "",
-      },
-      backup: {
-        existingClaim: settings.get("postgres_backup_claim") ?? "",
-        retention: `${settings.getNumber("postgres_backup_retention_days") ?? 7}d`,
-      },
-    },
-  });
-
-  const id = pulumi.interpolate`${release.status.namespace}/${release.status.name}-app`;
+  const [release, name, suffix] = place(namespace, config);
+  const id = pulumi.interpolate`${release.status.namespace}/${release.status.name}-${suffix}`;
   const secret = k8s.core.v1.Secret.get(`${namespace}-${name}`, id);
   const value = (key: string) => secret.data.apply((data) => Buffer.from(data[key], "base64").toString());
   return {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.rest.api.ApiJson;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Base64;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,9 +64,13 @@ class HelmChartTest {
     }
 
     private static String url(JsonNode objects) {
+        return secret(objects, "db-app", "DATABASE_URL");
+    }
+
+    private static String secret(JsonNode objects, String name, String key) {
         return new String(
                 Base64.getDecoder()
-                        .decode(objects.path("Secret/db-app").at("/data/DATABASE_URL").asText()),
+                        .decode(objects.path("Secret/" + name).at("/data/" + key).asText()),
                 StandardCharsets.UTF_8);
     }
 
@@ -201,6 +207,31 @@ class HelmChartTest {
     }
 
     @Test
+    void eachApplicationOfThePulumiExampleGetsItsOwnSecret() throws IOException {
+        ObjectNode objects = render(Files.readString(ToolRun.PULUMI_VALUES));
+
+        String blog = secret(objects, "db-cluster", "DB_PASSWORD_blog");
+        String wiki = secret(objects, "db-cluster", "DB_PASSWORD_team_wiki");
+        assertThat(blog).hasSize(32).isNotIn(wiki, secret(objects, "db-cluster", "DB_PASSWORD"));
+        assertThat(secret(objects, "db-app-blog", "DATABASE_URL"))
+                .isEqualTo("postgresql://blog:%s@db.prod.svc:5432/blog?sslmode=require", blog);
+        assertThat(secret(objects, "db-app-team-wiki", "DATABASE_URL"))
+                .isEqualTo("postgresql://wiki:%s@db.prod.svc:5432/team_wiki?sslmode=require", wiki);
+        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asText())
+                .contains("{\"extensions\":[\"citext\"],\"name\":\"blog\",\"owner\":\"blog\"}");
+    }
+
+    @Test
+    void aFurtherDatabaseRestartsNoPodAndCanUseAnExistingSecret() {
+        String existing = "auth: {existingSecret: mine}\n";
+        ObjectNode objects = render(existing + "extraDatabases: [{name: blog}]");
+
+        assertThat(pod(objects)).isEqualTo(pod(render(existing + "extraDatabases: null")));
+        assertThat(url(objects)).startsWith("postgresql://app@");
+        assertThat(secret(objects, "db-app-blog", "DATABASE_URL")).startsWith("postgresql://blog@");
+    }
+
+    @Test
     void withAnExistingSecretEveryRenderingIsTheSame() {
         String values = "auth: {existingSecret: mine}";
 
@@ -226,6 +257,13 @@ class HelmChartTest {
                     {replicas: 1, replication: strict}        | replication: found strict
                     auth: {password: hush, existingSecret: s} | auth: found both
                     auth: {password: "hush "}                 | auth.password: found
+                    extraDatabases: [{name: app}]             | found the name "app", which database has too
+                    extraDatabases: [{name: b, owner: app}]   | extraDatabases[0]: found the owner "app"
+                    extraDatabases: [{name: a_b}, {name: A-b}] | found the Secret "db-app-a-b"
+                    extraDatabases: [{name: postgres}]        | extraDatabases[0].name: found the reserved name
+                    extraDatabases: [{name: "a b"}]           | does not match pattern
+                    extraDatabases: [{name: b, password: "hush "}] | extraDatabases[0].password: found
+                    {extraDatabases: [{name: b, password: hush}], auth: {existingSecret: s}} | found both
                     backup: {s3: {bucket: b}}                 | backup.existingSecret: found nothing
                     backup: {second: {existingClaim: c}}      | without a first one
                     backup: {existingClaim: c, second: {existingClaim: c}} | found the first repository

@@ -148,6 +148,55 @@ class KubernetesTest {
         TestNamespace.eventually(() -> namespace.sql("db", "SELECT 1").succeeded());
     }
 
+    @Test
+    void applicationsShareTheInstanceOfThePulumiExample() throws IOException {
+        update(Files.readString(ToolRun.PULUMI_VALUES));
+        String blog = namespace.secret("db-app-blog", "DATABASE_URL");
+        String wiki = namespace.secret("db-app-team-wiki", "DATABASE_URL");
+
+        awaitRow(blog, "SELECT current_user, 'A'::citext = 'a'", "blog|t");
+        awaitRow(wiki, "SELECT current_user, current_database()", "wiki|team_wiki");
+        for (String url : List.of(blog, wiki)) {
+            assertThat(psql(url, "CREATE TABLE notes AS SELECT 'own'; TABLE notes").succeeded())
+                    .isEqualTo("own");
+        }
+        for (String url :
+                List.of(
+                        blog.replace("/blog?", "/team_wiki?"),
+                        blog.replace("/blog?", "/unused?"),
+                        wiki.replace("/team_wiki?", "/blog?"))) {
+            assertThat(psql(url, "TABLE notes").failed()).contains("permission denied for database");
+        }
+        assertThat(psql(blog.replace("//blog:", "//wiki:"), "SELECT 1").failed())
+                .contains("password authentication failed");
+
+        // An item that the leader refuses gets no login, and does not delay the others.
+        String addresses = addresses();
+        update(
+                """
+                extraDatabases:
+                  - {name: spy, owner: blog_reader}
+                  - {name: blog, password: "it's new"}
+                  - {name: team_wiki, owner: wiki}
+                  - {name: crm}
+                """);
+        awaitRow(namespace.secret("db-app-crm", "DATABASE_URL"), "SELECT current_user", "crm");
+        awaitRow(namespace.secret("db-app-blog", "DATABASE_URL"), "TABLE notes", "own");
+        assertThat(psql(blog, "TABLE notes").failed()).contains("password authentication failed");
+        assertThat(psql(wiki, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'blog_reader'").succeeded())
+                .isEqualTo("f");
+        assertThat(namespace.secret("db-app-team-wiki", "DATABASE_URL")).isEqualTo(wiki);
+        assertThat(addresses()).isEqualTo(addresses);
+    }
+
+    private ToolRun psql(String url, String statement) {
+        return namespace.tryKubectl("exec db-0 -- psql -AtXq", url, "-c", statement);
+    }
+
+    private void awaitRow(String url, String query, String row) {
+        TestNamespace.eventually(() -> assertThat(psql(url, query).succeeded()).isEqualTo(row));
+    }
+
     /// `-Dtamada.node.image` names an image in which Node.js finds the package `pg`.
     @Test
     @EnabledIfSystemProperty(named = "tamada.node.image", matches = ".+")

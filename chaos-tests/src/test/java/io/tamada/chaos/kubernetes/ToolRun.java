@@ -17,6 +17,9 @@ record ToolRun(int exitCode, String output, String errors) {
     static final Path ROOT = Objects.requireNonNull(AgentProgram.launcher().getParent());
     static final String CHART = "charts/tamada";
 
+    /// The test of the Pulumi example checks that its shared instance has these values.
+    static final Path PULUMI_VALUES = ROOT.resolve("charts/examples/pulumi/test/shared-values.json");
+
     /// @param words the command, whose words are separated by spaces.
     /// @param more further arguments, which may contain spaces.
     static ToolRun of(String input, String words, String... more) {
