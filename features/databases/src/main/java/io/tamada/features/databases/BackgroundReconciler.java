@@ -1,5 +1,6 @@
 package io.tamada.features.databases;
 
+import io.tamada.core.cluster.Initialization;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.api.OnDemandWorker;
 import io.tamada.features.databases.catalog.DatabaseCatalog;
@@ -25,6 +26,7 @@ final class BackgroundReconciler {
     private static final Duration START_DELAY = Duration.ofSeconds(2);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration BOOTSTRAP_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final AgentPrimarySite site;
     private final LeaderService service;
@@ -95,6 +97,10 @@ final class BackgroundReconciler {
         DatabaseReconciliation current = term;
         if (current == null || site.config().pause() || site.changeover().target() != null) {
             return null;
+        }
+        // The bootstrap lets every login that exists at its end connect to the first database.
+        if (site.view().initialization() instanceof Initialization.InProgress) {
+            return BOOTSTRAP_POLL_INTERVAL;
         }
         try {
             DatabaseReconciliation.PassResult result = current.run(site, this::change);
