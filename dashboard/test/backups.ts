@@ -49,7 +49,7 @@ async function countRequestsInOneMinute(): Promise<number> {
 }
 
 async function checkRestoreCommands() {
-  await see(page, "tamada restore --to-dir /var/tmp/rescue --at 2027-02-09T14:18:00Z");
+  await see(page, "tamada restore --to-dir /var/tmp/rescue --read-only --at 2027-02-09T14:18:00Z");
   const time = page.getByLabel("Time to restore");
   await time.fill("2027-02-08T15:00:07");
   await see(page, "tamada restore --in-place --at 2027-02-08T14:00:07Z");

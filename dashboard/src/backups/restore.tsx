@@ -55,8 +55,13 @@ export function Restore({ repository: { options }, overview, end, now }: Props) 
       </p>
       {target && (
         <>
-          <p>To copy lost data back, start a temporary server next to the cluster. Run this on a node:</p>
-          <Command line={shellLine(["restore", ...options, "--to-dir", "/var/tmp/rescue", "--at", target])} />
+          <p>
+            To copy lost data back, start a temporary read-only server next to the cluster. Run this on a node, and
+            repeat it with a later time to move that server forward:
+          </p>
+          <Command
+            line={shellLine(["restore", ...options, "--to-dir", "/var/tmp/rescue", "--read-only", "--at", target])}
+          />
           {region ? (
             <p class="quiet">
               The whole cluster cannot be rolled back while it is linked with the region {region.other}.
