@@ -2,6 +2,7 @@ package io.tamada.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,7 +151,10 @@ class KubernetesTest {
 
     @Test
     void applicationsShareTheInstanceOfThePulumiExample() throws IOException {
-        update(Files.readString(ToolRun.PULUMI_VALUES));
+        // The script gives the leader time to create logins during the bootstrap, which is wrong.
+        var values = ApiJson.parse(Files.readString(ToolRun.PULUMI_VALUES));
+        values.withObject("/database/initScripts").put("slow.sql", "SELECT pg_sleep(15)");
+        update(values.toString());
         String blog = namespace.secret("db-app-blog", "DATABASE_URL");
         String wiki = namespace.secret("db-app-team-wiki", "DATABASE_URL");
 
@@ -167,6 +171,8 @@ class KubernetesTest {
                         wiki.replace("/team_wiki?", "/blog?"))) {
             assertThat(psql(url, "TABLE notes").failed()).contains("permission denied for database");
         }
+        String admitted = "SELECT rolname FROM pg_roles WHERE rolname ~ 'blog|wiki' AND has_database_privilege(oid, 'unused', 'CONNECT')";
+        assertThat(psql(blog, admitted).succeeded()).isEmpty();
         assertThat(psql(blog.replace("//blog:", "//wiki:"), "SELECT 1").failed())
                 .contains("password authentication failed");
 
@@ -287,6 +293,45 @@ class KubernetesTest {
                     update("replicas: 1");
                 });
         writer.survives("scaling from 1 to 4 on old volumes", 4, () -> update("replicas: 4"));
+    }
+
+    /// The image has only one major version, so the test writes the record of an upgrade itself.
+    @Test
+    void scalingDownSparesTheMemberThatAnUpgradeDependsOn() {
+        update("replicas: 4");
+        namespace.awaitHealthy("db", 4);
+        String put = "exec db-0 -- etcdctl put /service/db/tamada/upgrade";
+        String upgrade =
+                """
+                {"system": "%s", "major": 17, "source": "%s", "former_system": "1", "former_major": 16, "former_end": "0/0"
+                """
+                        .formatted(
+                                namespace.kubectl("exec db-0 -- etcdctl get --print-value-only /service/db/initialize"),
+                                namespace.leader("db"));
+        namespace.kubectl(put, upgrade + ", \"keeper\": \"db-3\"}");
+        String refusal = "db-3 cannot be removed while the upgrade";
+
+        namespace.deploy("db", "replicas: 3").failed();
+        assertThat(namespace.kubectl("logs job/db-scaling-check")).contains(refusal);
+        namespace.awaitHealthy("db", 4);
+
+        // Without hooks, nothing is checked, and no Secret changes. The notes say how to catch up.
+        String url = namespace.secret("db-app", "DATABASE_URL");
+        String values = "{replicas: 3, auth: {password: second}}";
+        assertThat(namespace.deployWithoutHooks("db", values).succeeded()).contains("--no-hooks");
+        assertThat(namespace.secret("db-app", "DATABASE_URL")).isEqualTo(url);
+        namespace.awaitHealthy("db", 3);
+        String doctor = "exec %s -- tamada doctor".formatted(namespace.leader("db"));
+        TestNamespace.eventually(
+                () ->
+                        assertThat(namespace.tryKubectl(doctor).output())
+                                .contains("deleted a pod that is still needed"));
+        update("replicas: 4");
+        namespace.awaitHealthy("db", 4);
+        assertThat(namespace.secret("db-app", "DATABASE_URL")).contains(":second@");
+
+        namespace.kubectl(put, upgrade + "}");
+        assertThat(namespace.deploy("db", "replicas: 3").succeeded()).doesNotContain("--no-hooks");
     }
 
     @Test

@@ -54,6 +54,10 @@ final class TestNamespace implements AutoCloseable {
         return runChart("upgrade --install --reuse-values --wait", release, values);
     }
 
+    ToolRun deployWithoutHooks(String release, String values) {
+        return runChart("upgrade --install --reuse-values --wait --no-hooks", release, values);
+    }
+
     /// Returns the objects of a release, which Helm renders without asking Kubernetes.
     String template(String release, String values) {
         return runChart("template --no-hooks", release, values).succeeded();

@@ -14,7 +14,7 @@ final class KubernetesFeature implements Feature {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    record PodTasks(LocalPod pod, ReleaseReconciler reconciler, PodReadiness readiness) {}
+    record PodTasks(LocalPod pod, ReleaseReconciler reconciler, PodReadiness readiness, SurplusPodRemover remover) {}
 
     private final FeatureContext context;
     private volatile @Nullable PodTasks tasks;
@@ -34,7 +34,8 @@ final class KubernetesFeature implements Feature {
         var pod = new LocalPod(context, node);
         var reconciler = new ReleaseReconciler(pod, files);
         var readiness = new PodReadiness(pod, files, reconciler::hasRun);
-        tasks = new PodTasks(pod, reconciler, readiness);
+        var remover = new SurplusPodRemover(pod, files);
+        tasks = new PodTasks(pod, reconciler, readiness, remover);
         var _ = context.threads().repeat("release", POLL_INTERVAL, reconciler::poll);
         var _ = context.threads().repeat("readiness", POLL_INTERVAL, readiness::poll);
         var _ =
@@ -42,7 +43,7 @@ final class KubernetesFeature implements Feature {
                         .repeat(
                                 "scale-down",
                                 POLL_INTERVAL.multipliedBy(5),
-                                new SurplusPodRemover(pod, files)::poll);
+                                remover::poll);
     }
 
     PodTasks tasks() {
@@ -68,6 +69,13 @@ final class KubernetesFeature implements Feature {
                                         "Helm release",
                                         subject + " cannot be applied",
                                         "the log of the pod has the reason"));
+        String conflict = running.remover().conflict();
+        if (conflict != null) {
+            diagnosis.warn(
+                    "Helm release",
+                    "scaling down has deleted a pod that is still needed",
+                    conflict + " Otherwise keep its volume, and raise replicas again.");
+        }
         PodStatus status = running.readiness().status();
         if (!status.ready()) {
             diagnosis.warn("pod", "the pod is not ready", status.reason());

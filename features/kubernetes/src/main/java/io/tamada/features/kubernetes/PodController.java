@@ -5,6 +5,7 @@ import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.features.api.RunningFeatures;
+import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.api.AccessRole;
 import io.tamada.rest.api.ProblemException;
@@ -42,13 +43,19 @@ final class PodController {
         return status;
     }
 
-    /// Responds with status 409 if scaling to this number of pods would remove an etcd member.
+    /// Responds with status 409 if scaling to this number of pods would remove an etcd member, or
+    /// a member that an unconfirmed operation depends on.
     @Get("/scaling/{replicas}")
     @RequiresAccess(AccessLevel.OPEN)
     PodMessage checkPodScaling(int replicas) {
         EtcdMembership etcd = tasks().pod().membership();
         if (etcd == null) {
             throw ProblemException.unavailable("etcd is not responding.");
+        }
+        Dependencies dependencies = Dependencies.of(tasks().pod().context().cluster().lastView());
+        String conflict = PodRules.dependencyConflict(etcd.nodes(), dependencies, replicas);
+        if (conflict != null) {
+            throw new ProblemException(409, "pod_is_needed", conflict);
         }
         List<String> pods = PodRules.mustLeave(etcd.nodes(), replicas);
         if (!pods.isEmpty()) {
@@ -58,7 +65,7 @@ final class PodController {
                     "These pods are still etcd members: %s. Run tamada node remove in each of them first."
                             .formatted(String.join(", ", pods)));
         }
-        return new PodMessage("Scaling removes no etcd member.");
+        return new PodMessage("Scaling removes no pod that is needed.");
     }
 
     /// Prepares this pod for its termination. A leader switches over to a pod that stays.

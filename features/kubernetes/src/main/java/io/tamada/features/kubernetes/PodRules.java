@@ -7,9 +7,11 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.membership.EtcdMembership;
 import io.tamada.core.membership.NodeRecord;
+import io.tamada.platform.dependency.Dependencies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -121,8 +123,22 @@ final class PodRules {
                 .toList();
     }
 
-    /// Returns the nodes without a vote whose pods the StatefulSet has removed.
-    static List<NodeRecord> surplus(List<NodeRecord> nodes, ClusterView view, int replicas) {
+    /// Returns why the StatefulSet must not shrink to this size while an operation is unconfirmed,
+    /// or null if no operation depends on the pods that it would remove.
+    static @Nullable String dependencyConflict(
+            List<NodeRecord> nodes, Dependencies dependencies, int replicas) {
+        return nodes.stream()
+                .filter(it -> ordinal(it.name()) >= replicas)
+                .map(it -> dependencies.conflictWithRemovalOf(it.name().value()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns the nodes without a vote whose pods the StatefulSet has removed. A node that an
+    /// operation depends on stays a member, so that its pod can return with its volume.
+    static List<NodeRecord> surplus(
+            List<NodeRecord> nodes, ClusterView view, Dependencies dependencies, int replicas) {
         return nodes.stream()
                 .filter(
                         it ->
@@ -130,6 +146,7 @@ final class PodRules {
                                         && !it.leaves()
                                         && ordinal(it.name()) >= replicas
                                         && view.member(it.name()) == null)
+                .filter(it -> dependencies.conflictWithRemovalOf(it.name().value()) == null)
                 .toList();
     }
 

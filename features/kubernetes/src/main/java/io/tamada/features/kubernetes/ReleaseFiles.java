@@ -18,6 +18,9 @@ record ReleaseFiles(Path directory) {
     record ExtraDatabase(String name, String owner, Path passwordFile) {
 
         OwnerLogin login() throws IOException {
+            if (!Files.exists(passwordFile)) {
+                throw new IOException("found no key %s in the Secret, expected the password".formatted(passwordFile.getFileName()));
+            }
             return new OwnerLogin(owner, new Secret(TextFile.read(passwordFile).stripTrailing()));
         }
     }

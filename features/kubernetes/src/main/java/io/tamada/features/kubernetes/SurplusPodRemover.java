@@ -6,12 +6,14 @@ import io.tamada.core.membership.NodeRecord;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.time.Monotonic;
 import io.tamada.dcs.EtcdDepartures;
+import io.tamada.platform.dependency.Dependencies;
 import io.tamada.rest.api.UnavailableException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,18 +29,30 @@ final class SurplusPodRemover {
     private final LocalPod pod;
     private final ReleaseFiles files;
     private final Map<NodeRecord, Monotonic> surplusSince = new HashMap<>();
+    private volatile @Nullable String conflict;
 
     SurplusPodRemover(LocalPod pod, ReleaseFiles files) {
         this.pod = pod;
         this.files = files;
     }
 
+    /// Returns why a pod that scaling down has deleted stays a member, or null if none does.
+    @Nullable String conflict() {
+        return conflict;
+    }
+
     void poll() throws IOException {
         ClusterView view = pod.context().cluster().lastView();
-        List<NodeRecord> surplus =
-                PodRules.isPrimary(view, pod.self())
-                        ? PodRules.surplus(pod.node().membership().nodes(), view, files.replicas())
-                        : List.of();
+        if (!PodRules.isPrimary(view, pod.self())) {
+            conflict = null;
+            surplusSince.clear();
+            return;
+        }
+        List<NodeRecord> nodes = pod.node().membership().nodes();
+        Dependencies dependencies = Dependencies.of(view);
+        int replicas = files.replicas();
+        conflict = PodRules.dependencyConflict(nodes, dependencies, replicas);
+        List<NodeRecord> surplus = PodRules.surplus(nodes, view, dependencies, replicas);
         surplusSince.keySet().retainAll(surplus);
         for (NodeRecord node : surplus) {
             Monotonic since = surplusSince.computeIfAbsent(node, _ -> pod.now());

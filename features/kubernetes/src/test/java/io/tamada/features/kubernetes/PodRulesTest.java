@@ -15,6 +15,9 @@ import io.tamada.core.membership.NodeRecord;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.ClusterScene;
+import io.tamada.platform.dependency.ClusterResource;
+import io.tamada.platform.dependency.Dependencies;
+import io.tamada.platform.dependency.Dependency;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,8 @@ class PodRulesTest {
     private static final PodStatus ROUTING = new PodStatus(true, "", false, 1, 2);
     private static final Map<MemberName, PodStatus> OTHERS =
             Map.of(pod(0), ROUTING, pod(1), ROUTING);
+
+    private static final Dependencies NONE = new Dependencies(List.of());
 
     private static MemberName pod(int ordinal) {
         return new MemberName("db-7-" + ordinal);
@@ -138,11 +143,25 @@ class PodRulesTest {
     void votingPodsMustLeaveAndOthersAreRemovedOnceTheyHaveStopped() {
         assertThat(PodRules.mustLeave(nodes(5), 3)).isEmpty();
         assertThat(PodRules.mustLeave(nodes(5), 1)).containsExactly("db-7-2", "db-7-1");
-        assertThat(PodRules.surplus(nodes(5), view(4), 3))
+        assertThat(PodRules.surplus(nodes(5), view(4), NONE, 3))
                 .map(NodeRecord::name)
                 .containsExactly(pod(4));
-        assertThat(PodRules.surplus(nodes(5), view(1), 5)).isEmpty();
-        assertThat(PodRules.surplus(nodes(3), view(1), 1)).isEmpty();
+        assertThat(PodRules.surplus(nodes(5), view(1), NONE, 5)).isEmpty();
+        assertThat(PodRules.surplus(nodes(3), view(1), NONE, 1)).isEmpty();
+    }
+
+    @Test
+    void aPodThatAnOperationDependsOnPreventsScalingDownAndStaysAMember() {
+        var keeper = new Dependency(ClusterResource.member("db-7-3"), "the upgrade is not confirmed");
+        var dependencies = new Dependencies(List.of(keeper));
+
+        assertThat(PodRules.dependencyConflict(nodes(5), dependencies, 3))
+                .isEqualTo("db-7-3 cannot be removed while the upgrade is not confirmed.");
+        assertThat(PodRules.dependencyConflict(nodes(5), dependencies, 4)).isNull();
+        assertThat(PodRules.dependencyConflict(nodes(5), NONE, 3)).isNull();
+        assertThat(PodRules.surplus(nodes(5), view(3), dependencies, 3))
+                .map(NodeRecord::name)
+                .containsExactly(pod(4));
     }
 
     @ParameterizedTest
