@@ -156,6 +156,20 @@ async function operate(page: Page, standby: string) {
   await confirm(page, "Reinitialize", "reinitialize started");
 }
 
+async function readAuditLog(page: Page) {
+  await page.emulateMedia({ colorScheme: "light" });
+  await openTab(page, "Access");
+  await see(page, "This cluster has no tokens.");
+  await page.getByRole("link", { name: "Audit log" }).click();
+  await page
+    .getByRole("row", { name: /switchover.*tamada \(shared password\)/ })
+    .first()
+    .waitFor();
+  await look(page, "audit");
+  await captureForManual(page, "dashboard-audit");
+  await openTab(page, "Overview");
+}
+
 async function killLeader(page: Page, leader: string) {
   run("sh", `${await awaitOutput(/files +(.*): node1/)}/kill`, leader);
   const killed = performance.now();
@@ -220,6 +234,7 @@ try {
   await configure(page, leader);
   await inspect(page, leader);
   await operate(page, leader);
+  await readAuditLog(page);
 
   await page.reload();
   await page.getByRole("button", { name: "Log in" }).waitFor();

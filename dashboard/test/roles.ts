@@ -19,6 +19,7 @@ const FOR_OPERATORS = [
   "Test a restore",
 ];
 const FOR_ADMINS = [
+  "Access",
   "Connect",
   "Show connection strings",
   "Pause for maintenance…",
@@ -99,6 +100,16 @@ try {
   await press(page, "Log out");
 
   await logInAs("ada", "admin", [...FOR_OPERATORS, ...FOR_ADMINS]);
+  await openTab(page, "Access");
+  await page.getByRole("row", { name: /^vera viewer never/ }).waitFor();
+  await look(page, "role-tokens");
+  await page.getByRole("link", { name: "otto" }).click();
+  await page.getByRole("row", { name: /path=\/reload.* otto \(token\)/ }).waitFor();
+  await page.getByLabel("Filter the audit log").fill("");
+  await see(page, "refused: 401 Unauthorized");
+  assert.doesNotMatch(await page.content(), /tmd_\w/);
+  await look(page, "role-audit");
+  await openTab(page, "Overview");
   await press(page, "Connect");
   await see(page, "postgresql://shop_a:");
   assert.deepEqual(wrong, []);

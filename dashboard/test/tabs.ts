@@ -2,6 +2,7 @@
 // Run dashboard/build first, and then: npm run browse-tabs. Screenshots go to target/.
 import assert from "node:assert/strict";
 import type * as Api from "../src/api/types";
+import { AUDIT_LOG, auditEntry, TOKENS, UNAUTHENTICATED } from "./access-samples";
 import { type MockRequest, mockAgent } from "./agent";
 import { HEALTHY as BACKUPS, DAMAGED, UNCONFIGURED } from "./backup-samples";
 import {
@@ -55,13 +56,20 @@ const VIEWS = {
   scale: "$45.00",
   settings: "Keeps the primary running",
   "settings/history": "by ann",
+  access: "prometheus",
+  "access/audit": "refused: 401 Unauthorized (12 times)",
 };
 
 const backups = {
   ...BACKUPS,
   backups: BACKUPS.backups.map((one) => (one.note === HOSTILE ? { ...one, note: "" } : one)),
 };
-const usual: Record<string, Response> = { "/v1/backups": [200, backups], "/v1/backups/second": [200, UNCONFIGURED] };
+const usual: Record<string, Response> = {
+  "/v1/backups": [200, backups],
+  "/v1/backups/second": [200, UNCONFIGURED],
+  "/v1/access/tokens": [200, { tokens: TOKENS }],
+  "/v1/audit": [200, { entries: AUDIT_LOG }],
+};
 let responses: Record<string, Response | ((request: MockRequest) => Response)> = {};
 const agent = await mockAgent((request) => {
   const response = responses[request.path] ?? usual[request.path];
@@ -234,7 +242,7 @@ async function checkSecondRepository() {
     second.repository,
     "Not restorable",
     "tamada backup verify --second",
-    "tamada restore --second --to-dir",
+    "tamada restore --second --to-dir /var/tmp/rescue --read-only --at",
   ])
     await see(page, text);
   await lookInAllModes("backups-second");
@@ -254,6 +262,83 @@ async function checkSecondRepository() {
   ]);
   responses = {};
   await see(page, "Repository /mnt/backup");
+}
+
+async function checkTokens() {
+  const tokens = [...TOKENS, { ...TOKENS[0], name: "bob", created_by: HOSTILE, token: "tmd_secret" }];
+  responses = { "/v1/access/tokens": [200, { tokens }] };
+  await visit("access");
+  await see(page, HOSTILE);
+  assert.equal(await page.locator("img").count(), 0);
+  assert.doesNotMatch(await page.content(), /tmd_/);
+  assert.match(await page.getByRole("row", { name: "expired" }).innerText(), /^deploy/);
+  assert.match(await page.getByRole("row", { name: "never" }).innerText(), /^prometheus/);
+
+  for (const [response, text] of [
+    [[401, { detail: "The token was revoked." }], "The token was revoked."],
+    [[404, { detail: "There is no such endpoint." }], "runs a release without tokens"],
+    [[200, { tokens: [] }], "This cluster has no tokens."],
+    [[200, { state: "running" }], "runs a release without tokens"],
+  ] satisfies [Response, string][]) {
+    responses = { "/v1/access/tokens": response };
+    await press(page, "Refresh");
+    await see(page, text);
+    assert.equal(await page.getByRole("table").count(), 0);
+  }
+}
+
+async function checkAuditLog() {
+  const actions = () => page.locator("td.main code").allInnerTexts();
+  await visit("access");
+  await press(page, "Refresh");
+  await page.getByRole("link", { name: "ann" }).click();
+  await see(page, "candidate=db2");
+  assert.deepEqual(await actions(), ["PUT /config", "POST /switchover"]);
+  await page.getByLabel("Category").selectOption("password");
+  await see(page, "No entry matches.");
+  await page.getByLabel("Filter the audit log").fill("ROTATE");
+  await see(page, "root@db1 (local user)");
+  assert.deepEqual(await actions(), ["tamada rotate show"]);
+  assert.equal(await page.locator(".notice").count(), 0);
+
+  const texts = { actor: HOSTILE, claimed_name: HOSTILE, action: HOSTILE, result: HOSTILE, member: HOSTILE };
+  const long = { claimed_name: "n".repeat(64), details: "d".repeat(240), source: "2001:db8:1:2:3:4:5:6" };
+  responses = { "/v1/audit": [200, { entries: [auditEntry(2, texts), auditEntry(1, long)] }] };
+  await visit("access/audit");
+  await press(page, "Refresh");
+  await see(page, `claimed: ${HOSTILE}`);
+  assert.equal(await page.locator("img").count(), 0);
+  await lookInAllModes("audit-long");
+
+  // Refusals can displace all changes from the response, which must not look like a log without changes.
+  const entries = Array.from({ length: 500 }, (_, index) => auditEntry(500 - index, UNAUTHENTICATED));
+  responses = { "/v1/audit": ({ url }) => [200, { entries: url.endsWith("?limit=500") ? entries : [] }] };
+  await visit("access/audit?category=change");
+  await press(page, "Refresh");
+  await see(page, "tamada access audit --category change --format jsonl");
+  await see(page, "No entry matches.");
+  await lookInAllModes("audit-cut-off");
+}
+
+async function checkAccessNeedsAnAdmin() {
+  const requested: string[] = [];
+  const second = await context.newPage();
+  second.on("request", (request) => /\/v1\/(access|audit)/.test(request.url()) && requested.push(request.url()));
+  await second.goto(`${agent.url}#access`);
+  for (const [role, view] of [
+    ["viewer", "access"],
+    ["operator", "access/audit"],
+  ]) {
+    responses = { "/ui/login": [200, { name: "ann", role }] };
+    await second.goto(`${agent.url}#${view}`);
+    await see(second, "Log in to continue");
+    await logIn(second);
+    await see(second, `This requires the role admin, and you have the role ${role}.`);
+    assert.equal(await second.getByRole("link", { name: "Access" }).count(), 0);
+    await press(second, "Log out");
+  }
+  assert.deepEqual(requested, []);
+  await second.close();
 }
 
 async function checkWitness() {
@@ -562,6 +647,9 @@ try {
     checkRegions,
     checkReadOnlyRegion,
     checkSecondRepository,
+    checkTokens,
+    checkAuditLog,
+    checkAccessNeedsAnAdmin,
     checkWitness,
     checkFailover,
     checkLinkBack,

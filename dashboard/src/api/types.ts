@@ -40,6 +40,8 @@ export type TopologyPlan = Schemas["TopologyPlan"];
 export type TopologyPlans = Schemas["TopologyService.PossibleChanges"];
 export type JoinCommand = Schemas["JoinTokens.JoinInvitation"];
 export type Cost = Schemas["MonthlyCost"];
+export type Token = Schemas["TokenDocument"];
+export type AuditEntry = Schemas["AuditEntry"];
 export type Connection = Schemas["ConnectionDocument"];
 
 /** The dynamic configuration is free-form JSON. */

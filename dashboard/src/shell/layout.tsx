@@ -2,6 +2,7 @@
 
 import type { FunctionComponent } from "preact";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { AccessTab } from "../access/tab";
 import { isActive, titleOf } from "../actions/operation";
 import type { Overview } from "../api/types";
 import { BackupsTab } from "../backups/tab";
@@ -35,6 +36,7 @@ const TABS: Tab[] = [
   ["backups", BackupsTab],
   ["scale", ScaleTab],
   ["settings", SettingsTab],
+  ["access", AccessTab],
 ];
 
 /** A single server always has a warning, because no member can take over. Only the overview shows that warning. */
@@ -49,7 +51,7 @@ export function Layout() {
   const main = useRef<HTMLElement>(null);
   const isHealthy = !error && (cluster.health === "good" || isHealthySingleServer(cluster));
   const running = operations.find(isActive);
-  const readsQueries = useMay("operator");
+  const isOffered: Record<string, boolean> = { queries: useMay("operator"), access: useMay("admin") };
 
   const summary = region && summarizeRegion(region);
   const regionWarning = summary?.health === "warning" && summary.sentence;
@@ -93,7 +95,7 @@ export function Layout() {
         </div>
       </header>
       <nav class="tabs" aria-label="Tabs">
-        {TABS.filter(([name]) => name !== "queries" || readsQueries).map(([name]) => (
+        {TABS.filter(([name]) => isOffered[name] ?? true).map(([name]) => (
           <a key={name} href={link(name)} aria-current={name === tab && "page"}>
             <Icon name={name} />
             {sentence(name, "")}

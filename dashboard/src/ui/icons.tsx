@@ -9,6 +9,7 @@ const PATHS = {
   backups: "M3.5 13a8.6 8.6 0 1 0 1.5-6M4 3v5h5M12 8v4l3 2",
   scale: "M14 4h6v6M20 4l-7 7M10 4H4v16h16v-6M4 13h7v7",
   settings: "M4 6h9m4 0h3M4 12h3m4 0h9M4 18h11m4 0h1M13 4v4M7 10v4M15 16v4",
+  access: "M8 12a4 4 0 1 0 0 8 4 4 0 0 0 0-8M11 13l9-9M16 8l3 3",
   more: "M5 12h.5M12 12h.5M19 12h.5",
   chevron: "M7 10l5 5 5-5",
   close: "M6 6l12 12M18 6L6 18",

@@ -23,6 +23,7 @@ class DashboardTest {
     private static final List<String> SCREENSHOTS =
             List.of(
                     "dashboard.png",
+                    "dashboard-audit.png",
                     "dashboard-backups.png",
                     "dashboard-failover.png",
                     "dashboard-metrics.png",
