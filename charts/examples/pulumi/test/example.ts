@@ -13,7 +13,13 @@ function newResource({ type, name, id, inputs }: pulumi.runtime.MockResourceArgs
     return { id: name, state: { ...inputs, status: { name: inputs.name, namespace: inputs.namespace } } };
   }
   assert.equal(type, "kubernetes:core/v1:Secret");
-  const variables = { DATABASE_URL: `URL of ${id}`, DB_HOST: "host", DB_PORT: "5432", DB_USER: "user", DB_PASSWORD: `password of ${id}` };
+  const variables = {
+    DATABASE_URL: `URL of ${id}`,
+    DB_HOST: "host",
+    DB_PORT: "5432",
+    DB_USER: "user",
+    DB_PASSWORD: `password of ${id}`,
+  };
   const data = Object.fromEntries(Object.entries(variables).map(([key, text]) => [key, btoa(text)]));
   return { id, state: { metadata: { name: id?.split("/")[1] }, data } };
 }

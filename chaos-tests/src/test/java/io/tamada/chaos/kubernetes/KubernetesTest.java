@@ -169,9 +169,11 @@ class KubernetesTest {
                         blog.replace("/blog?", "/team_wiki?"),
                         blog.replace("/blog?", "/unused?"),
                         wiki.replace("/team_wiki?", "/blog?"))) {
-            assertThat(psql(url, "TABLE notes").failed()).contains("permission denied for database");
+            assertThat(psql(url, "TABLE notes").failed())
+                    .contains("permission denied for database");
         }
-        String admitted = "SELECT rolname FROM pg_roles WHERE rolname ~ 'blog|wiki' AND has_database_privilege(oid, 'unused', 'CONNECT')";
+        String admitted =
+                "SELECT rolname FROM pg_roles WHERE rolname ~ 'blog|wiki' AND has_database_privilege(oid, 'unused', 'CONNECT')";
         assertThat(psql(blog, admitted).succeeded()).isEmpty();
         assertThat(psql(blog.replace("//blog:", "//wiki:"), "SELECT 1").failed())
                 .contains("password authentication failed");
@@ -189,7 +191,9 @@ class KubernetesTest {
         awaitRow(namespace.secret("db-app-crm", "DATABASE_URL"), "SELECT current_user", "crm");
         awaitRow(namespace.secret("db-app-blog", "DATABASE_URL"), "TABLE notes", "own");
         assertThat(psql(blog, "TABLE notes").failed()).contains("password authentication failed");
-        assertThat(psql(wiki, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'blog_reader'").succeeded())
+        assertThat(
+                        psql(wiki, "SELECT rolcanlogin FROM pg_roles WHERE rolname = 'blog_reader'")
+                                .succeeded())
                 .isEqualTo("f");
         assertThat(namespace.secret("db-app-team-wiki", "DATABASE_URL")).isEqualTo(wiki);
         assertThat(addresses()).isEqualTo(addresses);
@@ -306,7 +310,8 @@ class KubernetesTest {
                 {"system": "%s", "major": 17, "source": "%s", "former_system": "1", "former_major": 16, "former_end": "0/0"
                 """
                         .formatted(
-                                namespace.kubectl("exec db-0 -- etcdctl get --print-value-only /service/db/initialize"),
+                                namespace.kubectl(
+                                        "exec db-0 -- etcdctl get --print-value-only /service/db/initialize"),
                                 namespace.leader("db"));
         namespace.kubectl(put, upgrade + ", \"keeper\": \"db-3\"}");
         String refusal = "db-3 cannot be removed while the upgrade";

@@ -18,7 +18,8 @@ record ToolRun(int exitCode, String output, String errors) {
     static final String CHART = "charts/tamada";
 
     /// The test of the Pulumi example checks that its shared instance has these values.
-    static final Path PULUMI_VALUES = ROOT.resolve("charts/examples/pulumi/test/shared-values.json");
+    static final Path PULUMI_VALUES =
+            ROOT.resolve("charts/examples/pulumi/test/shared-values.json");
 
     /// @param words the command, whose words are separated by spaces.
     /// @param more further arguments, which may contain spaces.

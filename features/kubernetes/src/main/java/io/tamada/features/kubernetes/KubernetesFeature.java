@@ -14,7 +14,11 @@ final class KubernetesFeature implements Feature {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    record PodTasks(LocalPod pod, ReleaseReconciler reconciler, PodReadiness readiness, SurplusPodRemover remover) {}
+    record PodTasks(
+            LocalPod pod,
+            ReleaseReconciler reconciler,
+            PodReadiness readiness,
+            SurplusPodRemover remover) {}
 
     private final FeatureContext context;
     private volatile @Nullable PodTasks tasks;
@@ -40,10 +44,7 @@ final class KubernetesFeature implements Feature {
         var _ = context.threads().repeat("readiness", POLL_INTERVAL, readiness::poll);
         var _ =
                 context.threads()
-                        .repeat(
-                                "scale-down",
-                                POLL_INTERVAL.multipliedBy(5),
-                                remover::poll);
+                        .repeat("scale-down", POLL_INTERVAL.multipliedBy(5), remover::poll);
     }
 
     PodTasks tasks() {

@@ -19,7 +19,9 @@ record ReleaseFiles(Path directory) {
 
         OwnerLogin login() throws IOException {
             if (!Files.exists(passwordFile)) {
-                throw new IOException("found no key %s in the Secret, expected the password".formatted(passwordFile.getFileName()));
+                throw new IOException(
+                        "found no key %s in the Secret, expected the password"
+                                .formatted(passwordFile.getFileName()));
             }
             return new OwnerLogin(owner, new Secret(TextFile.read(passwordFile).stripTrailing()));
         }

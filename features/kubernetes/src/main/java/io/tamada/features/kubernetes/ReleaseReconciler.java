@@ -44,7 +44,8 @@ final class ReleaseReconciler {
     private String appliedConfig = "";
     private boolean hadDefaultMode;
     private ReleaseFiles.@Nullable OwnerLogin appliedOwner;
-    private final Map<ReleaseFiles.ExtraDatabase, ReleaseFiles.OwnerLogin> appliedExtraOwners = new HashMap<>();
+    private final Map<ReleaseFiles.ExtraDatabase, ReleaseFiles.OwnerLogin> appliedExtraOwners =
+            new HashMap<>();
     private boolean hasAppliedPooling;
     private volatile boolean hasRun;
 

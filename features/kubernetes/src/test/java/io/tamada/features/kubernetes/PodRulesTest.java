@@ -152,7 +152,8 @@ class PodRulesTest {
 
     @Test
     void aPodThatAnOperationDependsOnPreventsScalingDownAndStaysAMember() {
-        var keeper = new Dependency(ClusterResource.member("db-7-3"), "the upgrade is not confirmed");
+        var keeper =
+                new Dependency(ClusterResource.member("db-7-3"), "the upgrade is not confirmed");
         var dependencies = new Dependencies(List.of(keeper));
 
         assertThat(PodRules.dependencyConflict(nodes(5), dependencies, 3))
