@@ -307,7 +307,7 @@ class KubernetesTest {
         String put = "exec db-0 -- etcdctl put /service/db/tamada/upgrade";
         String upgrade =
                 """
-                {"system": "%s", "major": 17, "source": "%s", "former_system": "1", "former_major": 16, "former_end": "0/0"
+                {"system": "%s", "major": 17, "source": "%s", "former_system": "7000000000000000001", "former_major": 16, "former_end": "0/0"
                 """
                         .formatted(
                                 namespace.kubectl(
