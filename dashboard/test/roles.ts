@@ -104,7 +104,7 @@ try {
   await page.getByRole("row", { name: /^vera viewer never/ }).waitFor();
   await look(page, "role-tokens");
   await page.getByRole("link", { name: "otto" }).click();
-  await page.getByRole("row", { name: /path=\/reload.* otto \(token\)/ }).waitFor();
+  await page.getByRole("row", { name: /POST \/reload.* otto \(token\)/ }).waitFor();
   await page.getByLabel("Filter the audit log").fill("");
   await see(page, "refused: 401 Unauthorized");
   assert.doesNotMatch(await page.content(), /tmd_\w/);
