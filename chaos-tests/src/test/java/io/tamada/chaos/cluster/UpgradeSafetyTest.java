@@ -299,6 +299,35 @@ class UpgradeSafetyTest {
         }
     }
 
+    @Test
+    void postgres18GetsRoomForTheSubscriptionsOf17() throws IOException {
+        var _ = TestBinaries.ofVersion(18);
+        try (var of17 = new SetupNodes(TestBinaries.ofVersion(17))) {
+            of17.first("");
+            of17.tamada(1, "edit-config --force -p max_replication_slots=30");
+            of17.await(
+                    "tamada -c db1.yml restart main --pending --force; test \"$(%s)\" = 30"
+                            .formatted(of17.psql(1, "SHOW max_replication_slots")));
+            for (int branch = 1; branch <= 12; branch++) {
+                of17.run(
+                        of17.psql(
+                                1,
+                                "CREATE SUBSCRIPTION branch%d CONNECTION 'host=/nonexistent' PUBLICATION sales WITH (connect = false)"
+                                        .formatted(branch)));
+            }
+            of17.run(
+                    of17.psql(
+                            1,
+                            "SELECT pg_replication_origin_advance('pg_' || oid, '0/1000000') FROM pg_subscription"));
+
+            of17.operate(1, "upgrade run --to 18", OPERATION_TIMEOUT);
+
+            String origins = "SELECT count(*) FROM pg_replication_origin_status";
+            assertThat(of17.run(of17.psql(1, VERSION, origins)).output().lines())
+                    .containsExactly("18", "12");
+        }
+    }
+
     private void awaitPrices(int count) {
         awaitValue(1, "SELECT count(*), max(n) FROM price", count + "|" + count);
     }

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -55,13 +56,16 @@ public record DataRequirements(List<Requirement> all) {
                             "the logical replication slot " + String.join(", ", logical)));
         }
         ReplicationOrigins origins = ReplicationOrigins.of(dataDirectory);
-        if (origins.parameter().equals(SLOTS) && origins.count() > slots.size()) {
+        boolean sharesLimit = origins.parameter().equals(SLOTS);
+        boolean originsDecide = origins.count() > (sharesLimit ? slots.size() : 0);
+        if (originsDecide) {
             all.add(
                     new Requirement(
-                            SLOTS,
+                            origins.parameter(),
                             Integer.toString(origins.count()),
                             "the progress of %d replication origins".formatted(origins.count())));
-        } else if (!slots.isEmpty()) {
+        }
+        if (!slots.isEmpty() && !(sharesLimit && originsDecide)) {
             all.add(
                     new Requirement(
                             SLOTS,
@@ -85,9 +89,7 @@ public record DataRequirements(List<Requirement> all) {
     /// Returns one message for each parameter that this configuration sets too low for the data.
     public static List<String> unmet(InstanceSettings settings, PostgresSection wanted)
             throws IOException {
-        return of(settings.dataDirectory())
-                .lackingIn(ServerParameters.of(settings, wanted, Map.of()).controlled())
-                .stream()
+        return lacking(settings, wanted, ServerParameters.of(settings, wanted, Map.of())).stream()
                 .map(
                         need ->
                                 ("postgresql.parameters.%s: PostgreSQL would not start with a"
@@ -122,10 +124,28 @@ public record DataRequirements(List<Requirement> all) {
         return hasDatabase;
     }
 
-    /// Returns the requirements that these values do not meet.
-    public List<Requirement> lackingIn(Map<String, String> controlled) {
+    /// Returns the requirements of the data directory that this configuration does not meet.
+    static List<Requirement> lacking(
+            InstanceSettings settings, PostgresSection wanted, ServerParameters parameters)
+            throws IOException {
+        List<Requirement> all = of(settings.dataDirectory()).all();
+        Map<String, String> values = new HashMap<>(parameters.controlled());
+        String limit = ReplicationOrigins.OWN_LIMIT;
+        if (all.stream().anyMatch(need -> need.parameter().equals(limit))) {
+            // Unlike the others, this parameter can also be set in the user's own files.
+            Path base =
+                    wanted.customConf() == null ? new BaseConfiguration(settings).source() : null;
+            Map<String, String> own = new HashMap<>();
+            own.put(limit, Integer.toString(ReplicationOrigins.DEFAULT_LIMIT));
+            if (base != null) {
+                // Before the first start, the base file still has the name postgresql.conf.
+                own.putAll(ParameterFiles.read(base));
+            }
+            own.putAll(UserParameters.read(settings, wanted).values());
+            values.put(limit, own.get(limit));
+        }
         return all.stream()
-                .filter(need -> isLess(need, controlled.getOrDefault(need.parameter(), "")))
+                .filter(need -> isLess(need, values.getOrDefault(need.parameter(), "")))
                 .toList();
     }
 

@@ -380,7 +380,7 @@ public final class LiveConfiguration {
         if (part == ServerRole.STANDBY && overridesDelay && chosen(APPLY_DELAY) == null) {
             parameters = parameters.withValue(APPLY_DELAY, "0");
         }
-        parameters = parameters.with(DataRequirements.of(settings.dataDirectory()));
+        parameters = parameters.with(DataRequirements.lacking(settings, own, parameters));
         SynchronousFile wanted = synchronousFile(part, before);
         if (wanted != null) {
             parameters = parameters.withSynchronous(wanted, paused);

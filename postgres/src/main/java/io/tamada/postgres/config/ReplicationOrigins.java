@@ -16,7 +16,11 @@ public record ReplicationOrigins(String parameter, int count) {
     /// origins it will create. Room for this many takes less than a megabyte.
     private static final int RESERVE = 1000;
 
-    private static final int FIRST_VERSION_WITH_OWN_LIMIT = 18;
+    /// Earlier versions use `max_replication_slots` instead of [#OWN_LIMIT].
+    public static final int FIRST_VERSION_WITH_OWN_LIMIT = 18;
+
+    public static final String OWN_LIMIT = "max_active_replication_origins";
+    public static final int DEFAULT_LIMIT = 10;
 
     /// The checkpoint file has a magic number, the entries, and a checksum.
     private static final int FRAME_BYTES = 8;
@@ -32,7 +36,7 @@ public record ReplicationOrigins(String parameter, int count) {
         Path file = dataDirectory.resolve("pg_logical/replorigin_checkpoint");
         long size = Files.exists(file) ? Files.size(file) : FRAME_BYTES;
         return new ReplicationOrigins(
-                hasOwnLimit ? "max_active_replication_origins" : "max_replication_slots",
+                hasOwnLimit ? OWN_LIMIT : "max_replication_slots",
                 (int) ((size - FRAME_BYTES) / ENTRY_BYTES));
     }
 

@@ -217,13 +217,13 @@ public record ServerParameters(
     }
 
     /// Raises parameters to the minimums of the data directory, overriding configured values.
-    ServerParameters with(DataRequirements needs) {
+    ServerParameters with(List<DataRequirements.Requirement> unmet) {
         SortedMap<String, String> changed = new TreeMap<>(all);
         SortedMap<String, String> changedControlled = new TreeMap<>(controlled);
         List<String> told = new ArrayList<>(notes);
-        for (DataRequirements.Requirement lacking : needs.lackingIn(controlled)) {
+        for (DataRequirements.Requirement lacking : unmet) {
             changed.put(lacking.parameter(), lacking.minimum());
-            changedControlled.put(lacking.parameter(), lacking.minimum());
+            changedControlled.computeIfPresent(lacking.parameter(), (_, _) -> lacking.minimum());
             told.add(
                     ("%s is temporarily set to %s: PostgreSQL does not start with a lower"
                                     + " value while the data directory contains %s")

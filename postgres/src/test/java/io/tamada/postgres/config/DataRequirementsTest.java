@@ -43,10 +43,7 @@ class DataRequirementsTest {
                         "postgresql.parameters.wal_level: PostgreSQL would not start with a value below logical, because the data directory contains the logical replication slot s5",
                         "postgresql.parameters.max_replication_slots: PostgreSQL would not start with a value below 5, because the data directory contains the replication slots s1, s2, s3, s4, s5",
                         "postgresql.parameters.max_prepared_transactions: PostgreSQL would not start with a value below 1, because the data directory contains 1 prepared transaction");
-        assertThat(
-                        ServerParameters.of(settings, wanted, Map.of())
-                                .with(DataRequirements.of(data))
-                                .controlled())
+        assertThat(raised(settings, wanted).controlled())
                 .containsEntry("wal_level", "logical")
                 .containsEntry("max_replication_slots", "5")
                 .containsEntry("max_prepared_transactions", "1");
@@ -66,8 +63,36 @@ class DataRequirementsTest {
                                 "the progress of 12 replication origins"));
 
         Files.writeString(root.resolve("PG_VERSION"), "18\n");
-        assertThat(DataRequirements.of(root).all()).isEmpty();
         assertThat(ReplicationOrigins.of(root))
                 .isEqualTo(new ReplicationOrigins("max_active_replication_origins", 12));
+    }
+
+    @Test
+    void theLimitOfPostgres18IsRaisedOnlyIfNoFileSetsItHighEnough() throws Exception {
+        String limit = "max_active_replication_origins";
+        InstanceSettings settings = TestInstance.settings(root, "n", 5432);
+        Path data = settings.dataDirectory();
+        Path logical = Files.createDirectories(data.resolve("pg_logical"));
+        Files.write(logical.resolve("replorigin_checkpoint"), new byte[4 + 12 * 16 + 4]);
+        Files.writeString(data.resolve("PG_VERSION"), "18\n");
+        PostgresSection unset = PostgresSection.DEFAULTS;
+        PostgresSection low = unset.withParameters(new TreeMap<>(Map.of(limit, "11")));
+
+        assertThat(raised(settings, unset).all()).containsEntry(limit, "12");
+        assertThat(raised(settings, unset).controlled()).doesNotContainKey(limit);
+
+        Files.writeString(data.resolve("postgresql.conf"), limit + " = 50\n");
+        assertThat(raised(settings, unset).all()).doesNotContainKey(limit);
+        assertThat(raised(settings, low).all()).containsEntry(limit, "12");
+        assertThat(LocalParameters.tooLittle(settings, low))
+                .singleElement()
+                .asString()
+                .contains(limit, "below 12");
+    }
+
+    private static ServerParameters raised(InstanceSettings settings, PostgresSection wanted)
+            throws Exception {
+        ServerParameters configured = ServerParameters.of(settings, wanted, Map.of());
+        return configured.with(DataRequirements.lacking(settings, wanted, configured));
     }
 }

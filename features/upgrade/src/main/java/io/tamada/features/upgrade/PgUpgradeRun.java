@@ -9,6 +9,7 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.platform.process.ShortCommand;
 import io.tamada.platform.process.Tool;
+import io.tamada.postgres.config.ReplicationOrigins;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.files.DataEntries;
 import io.tamada.postgres.files.StateDirectory;
@@ -129,6 +130,11 @@ final class PgUpgradeRun {
         DurableFiles.replace(fresh.resolve(PARAMETERS), parameters.toString());
         DurableFiles.replace(fresh.resolve(OWNER), source.owner());
         ExtensionOwners.record(site);
+        if (source.gainsOriginLimitIn(major)) {
+            // The old version does not know this parameter, so only the new cluster gets it.
+            parameters.append(
+                    "%s = %s\n".formatted(ReplicationOrigins.OWN_LIMIT, source.replicationSlots()));
+        }
         Files.writeString(
                 fresh.resolve("postgresql.conf"),
                 parameters + "archive_mode = off\n",

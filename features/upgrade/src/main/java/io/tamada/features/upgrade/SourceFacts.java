@@ -1,11 +1,13 @@
 package io.tamada.features.upgrade;
 
 import io.tamada.core.slot.ArchiveSlot;
+import io.tamada.postgres.config.ReplicationOrigins;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,7 +45,8 @@ record SourceFacts(
     private static final String INHERITED =
             """
             SELECT name, pg_catalog.current_setting(name) FROM pg_catalog.pg_settings WHERE name IN (
-                'archive_mode', 'dynamic_library_path', 'max_connections', 'max_locks_per_transaction',
+                'archive_mode', 'dynamic_library_path', 'max_active_replication_origins',
+                'max_connections', 'max_locks_per_transaction',
                 'max_prepared_transactions', 'max_replication_slots', 'max_wal_senders', 'max_wal_size',
                 'max_worker_processes', 'min_wal_size', 'output_plugin_libraries', 'shared_preload_libraries',
                 'track_commit_timestamp', 'wal_keep_size', 'wal_level', 'wal_log_hints')
@@ -89,6 +92,16 @@ record SourceFacts(
     private static final int FIRST_WITH_COLLATION_VERSION = 15;
 
     record PresentSlot(String name, boolean isLogical, boolean isActive) {}
+
+    /// Whether that version limits the subscriptions with another parameter than the present one.
+    boolean gainsOriginLimitIn(int newMajor) {
+        int first = ReplicationOrigins.FIRST_VERSION_WITH_OWN_LIMIT;
+        return major < first && newMajor >= first;
+    }
+
+    String replicationSlots() {
+        return Objects.requireNonNull(parameters.get("max_replication_slots"));
+    }
 
     static SourceFacts read(UpgradeSite site) throws SqlFailure {
         SortedSet<String> extensions = new TreeSet<>();

@@ -7,6 +7,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberState;
 import io.tamada.core.slot.SlotName;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.postgres.config.ReplicationOrigins;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -243,6 +244,16 @@ record UpgradeFindings(
                             "these continue after the upgrade, but would lack changes after a rollback: "
                                     + names),
                     "after a rollback, empty their tables and create them again");
+            if (source.gainsOriginLimitIn(major)
+                    && source.subscriptions().size() > ReplicationOrigins.DEFAULT_LIMIT) {
+                diagnosis.warn(
+                        "subscriptions",
+                        "PostgreSQL %d limits them with a new parameter, whose default is too low"
+                                .formatted(major),
+                        "before the upgrade, run tamada config edit -p %s=%s"
+                                .formatted(
+                                        ReplicationOrigins.OWN_LIMIT, source.replicationSlots()));
+            }
         } else {
             diagnosis.fail(
                     "subscriptions",

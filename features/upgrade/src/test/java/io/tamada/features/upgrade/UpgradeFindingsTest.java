@@ -10,6 +10,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberState;
 import io.tamada.features.api.Diagnosis;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,7 +84,7 @@ class UpgradeFindingsTest {
                         "postgres",
                         true,
                         List.of(),
-                        new TreeMap<>(),
+                        new TreeMap<>(Map.of("max_replication_slots", "30")),
                         SIZE,
                         new TreeSet<>(Set.of("ltree")),
                         List.of(),
@@ -155,6 +156,15 @@ class UpgradeFindingsTest {
                                 report(18, "ltree", 2 * SIZE)),
                         0,
                         "would lack changes after a rollback: prices"),
+                argumentSet(
+                        "more subscriptions than 18 allows by default",
+                        of(
+                                17,
+                                Collections.nCopies(11, "prices in the database shop"),
+                                report(18, "ltree", 2 * SIZE),
+                                report(18, "ltree", 2 * SIZE)),
+                        0,
+                        "-p max_active_replication_origins=30"),
                 argumentSet(
                         "a member that is down",
                         of(READY, READY, slot("db3", "idle")),
