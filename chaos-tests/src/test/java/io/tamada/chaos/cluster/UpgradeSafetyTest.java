@@ -66,6 +66,10 @@ class UpgradeSafetyTest {
                 1,
                 "CREATE TABLE sale AS SELECT generate_series(1, 1000) AS n",
                 "CREATE ROLE clerk LOGIN");
+        // pg_upgrade --check overlooks this, but no dump is possible.
+        sql(1, "UPDATE pg_class SET relowner = 99999 WHERE relname = 'sale'");
+        assertCheckFails("FAIL  schemas: the objects could not be tried");
+        sql(1, "UPDATE pg_class SET relowner = 10 WHERE relname = 'sale'");
         // PostgreSQL 17 has neither this parameter nor this library.
         sql(1, "ALTER SYSTEM SET vacuum_defer_cleanup_age = 1");
         assertCheckFails(

@@ -101,11 +101,13 @@ record MemberAssessor(UpgradeSite site) {
                         "");
             }
         } catch (IOException failure) {
-            diagnosis.warn(
+            // pg_upgrade would run the same programs while the clients wait.
+            diagnosis.fail(
                     SchemaTrial.SUBJECT,
                     UpgradeFindings.shortened(
                             "the objects could not be tried: " + failure.getMessage()),
-                    "");
+                    "correct that, because otherwise only the upgrade itself would show whether PostgreSQL %d accepts them"
+                            .formatted(major));
         }
     }
 
