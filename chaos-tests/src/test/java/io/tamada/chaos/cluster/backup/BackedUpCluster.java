@@ -118,6 +118,18 @@ public final class BackedUpCluster {
         return this;
     }
 
+    /// Leaves all further backups to the test.
+    BackedUpCluster withoutSchedules() {
+        succeed(
+                "edit-config",
+                "--force",
+                "-s",
+                "tamada.backup.schedule=\"off\"",
+                "-s",
+                "tamada.backup.full_schedule=\"off\"");
+        return this;
+    }
+
     /// Starts an S3 server, and sets up encrypted backups to it.
     public BackedUpCluster withS3(String... options) {
         TestS3 server = new TestS3(cluster.directory());

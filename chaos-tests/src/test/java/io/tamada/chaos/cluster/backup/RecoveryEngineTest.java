@@ -202,7 +202,7 @@ class RecoveryEngineTest {
     @Thorough
     void restoresDespiteTablespacesIncludedFilesAndAPreparedTransaction() throws Exception {
         start("no-sync");
-        backups.withDirectory();
+        backups.withoutSchedules().withDirectory();
         awaitNewestBackup();
         backups.succeed("edit-config", "--force", "-p", "max_prepared_transactions=5");
         restartUntil("max_prepared_transactions", "5");

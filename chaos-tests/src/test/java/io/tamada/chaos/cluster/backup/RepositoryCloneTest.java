@@ -229,7 +229,7 @@ class RepositoryCloneTest {
         shell("mkdir %s %s".formatted(space, own));
         sql("CREATE TABLESPACE space LOCATION '%s'".formatted(space));
         sql("ALTER TABLE t1 SET TABLESPACE space");
-        backups.withDirectory();
+        backups.withoutSchedules().withDirectory();
         String mapping = "{tablespace-mapping: %s=%s/%s}";
         addStandby("second", mapping.formatted(space, own, "second"));
         awaitClone();
@@ -268,7 +268,7 @@ class RepositoryCloneTest {
     @Thorough
     void aCloneThatCannotReplayItsWalIsReplacedWithABaseBackup() throws SQLException {
         start(1);
-        backups.withDirectory();
+        backups.withoutSchedules().withDirectory();
         Path space = cluster.directory().resolve("space");
         shell("mkdir %s".formatted(space));
         sql("CREATE TABLESPACE space LOCATION '%s'".formatted(space));

@@ -48,7 +48,7 @@ class ScratchRestoreTest {
         createOrigins(node, "before_backup");
         sql(node, "CREATE TABLE orders TABLESPACE early AS SELECT '" + PRIVATE_VALUE + "' AS card");
         sql(node, "ALTER SYSTEM SET external_pid_file = '" + node.directory() + "/external.pid'");
-        backups.withDirectory();
+        backups.withoutSchedules().withDirectory();
         String label = overview(backups).path("backups").path(0).path("label").asText();
         createOrigins(node, "after_backup");
         sql(node, "INSERT INTO orders VALUES ('second')");
@@ -214,7 +214,9 @@ class ScratchRestoreTest {
     @Thorough
     void protectsTheMemberAndWorksWithoutTheCluster() throws Exception {
         BackedUpCluster backups =
-                BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1)).withDirectory();
+                BackedUpCluster.start(CLUSTERS, BackedUpCluster.plan(1))
+                        .withoutSchedules()
+                        .withDirectory();
         TestNode node = backups.primary();
         Path directory = directory(backups, "a-long-name-".repeat(9));
         Path tablespace = createTablespace(backups, "late");
@@ -225,7 +227,12 @@ class ScratchRestoreTest {
         assertThat(files(tablespace)).isEqualTo(before);
         assertNothingIsLeft(directory);
 
-        backups.succeed("backup", "create");
+        backups.succeed("edit-config", "--force", "-s", "tamada.backup.schedule=0 0 29 2 *");
+        var _ =
+                backups.awaitOverview(
+                        "a backup of the tablespace", it -> it.path("backups").size() == 2);
+        assertThat(node.agent().output()).contains("because a tablespace was created or dropped");
+        backups.succeed("backup", "verify");
         backups.succeed("edit-config", "--force", "-p", "max_connections=150");
         backups.succeed("restart", backups.cluster().scope(), "--force");
         assertThat(value(backups.primary(), "SHOW max_connections")).isEqualTo("150");

@@ -227,6 +227,7 @@ public final class RepositoryWiring {
                 config,
                 cluster,
                 context.clock(),
+                localServer,
                 catalogs,
                 currentTimeline,
                 operations,

@@ -6,6 +6,7 @@ import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.member.CatalogCache;
 import io.tamada.features.backup.member.CurrentTimeline;
+import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.OperationStarter;
 import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.repository.BackupException;
@@ -34,6 +35,7 @@ public final class BackupScheduler {
     private final RepositoryConfig config;
     private final ClusterAccess cluster;
     private final TimeSource clock;
+    private final MemberServer localServer;
     private final CatalogCache catalogs;
     private final CurrentTimeline currentTimeline;
     private final OperationStarter operations;
@@ -48,6 +50,7 @@ public final class BackupScheduler {
             RepositoryConfig config,
             ClusterAccess cluster,
             TimeSource clock,
+            MemberServer localServer,
             CatalogCache catalogs,
             CurrentTimeline currentTimeline,
             OperationStarter operations,
@@ -55,6 +58,7 @@ public final class BackupScheduler {
         this.config = config;
         this.cluster = cluster;
         this.clock = clock;
+        this.localServer = localServer;
         this.catalogs = catalogs;
         this.currentTimeline = currentTimeline;
         this.operations = operations;
@@ -103,6 +107,11 @@ public final class BackupScheduler {
     private ScheduleRules.@Nullable DueBackup due(BackupSettings settings, Duration maxAge)
             throws BackupException, InterruptedException {
         Catalog catalog = catalogs.require(maxAge);
-        return ScheduleRules.due(settings, catalog, currentTimeline.of(catalog), Instant.now());
+        return ScheduleRules.due(
+                settings,
+                catalog,
+                currentTimeline.of(catalog),
+                localServer.lastTablespaceChange(),
+                Instant.now());
     }
 }

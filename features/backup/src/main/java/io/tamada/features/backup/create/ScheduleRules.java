@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a backup is due. The decision depends only on the repository and on the clock,
+/// Decides whether a backup is due. The decision depends on no state of the agent,
 /// so a new leader makes up a backup that its predecessor has missed or has not finished.
 public final class ScheduleRules {
 
@@ -20,8 +20,14 @@ public final class ScheduleRules {
     private ScheduleRules() {}
 
     /// Returns null if no backup is due.
+    ///
+    /// @param tablespaceChange when the primary last created or dropped a tablespace, or null.
     static @Nullable DueBackup due(
-            BackupSettings settings, Catalog catalog, int timeline, Instant now) {
+            BackupSettings settings,
+            Catalog catalog,
+            int timeline,
+            @Nullable Instant tablespaceChange,
+            Instant now) {
         if (catalog.backups().isEmpty()) {
             return new DueBackup(true, "the repository has no backup");
         }
@@ -35,6 +41,13 @@ public final class ScheduleRules {
             return new DueBackup(false, "no backup can be recovered to the end of the archive");
         }
         Instant next = next(settings.schedule(), settings, usable);
+        // Neither a temporary server nor a new standby can replay that change.
+        if (tablespaceChange != null
+                && (next != null || nextFull != null)
+                && !tablespaceChange.isAfter(now)
+                && usable.stream().noneMatch(it -> it.startedAt().isAfter(tablespaceChange))) {
+            return new DueBackup(false, "a tablespace was created or dropped after the last one");
+        }
         return next != null && !next.isAfter(now)
                 ? new DueBackup(false, "the schedule calls for a differential backup")
                 : null;

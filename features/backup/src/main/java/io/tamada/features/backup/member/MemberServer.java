@@ -19,6 +19,7 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +79,16 @@ public class MemberServer {
         } catch (IOException failure) {
             throw new BackupException("%s cannot be read: %s".formatted(versionFile, failure));
         }
+    }
+
+    /// Returns when the running server last created or dropped a tablespace, or null if it has not.
+    /// An earlier change of the directory can also be that of a clone or a restore.
+    public @Nullable Instant lastTablespaceChange() {
+        Path data = settings().dataDirectory();
+        // The time of a missing file is 0.
+        long started = data.resolve("postmaster.opts").toFile().lastModified();
+        long changed = data.resolve("pg_tblspc").toFile().lastModified();
+        return started != 0 && changed > started ? Instant.ofEpochMilli(changed) : null;
     }
 
     /// Runs a command of pgBackRest that connects to the local server, in the way in which the

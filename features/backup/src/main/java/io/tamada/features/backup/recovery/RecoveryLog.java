@@ -221,7 +221,7 @@ final class RecoveryLog {
             return "The WAL file %s is damaged or cannot be read from the repository: %s"
                     .formatted(unreadable, summary.apply(toolError));
         } else if (fatal.contains("symbolic link \"pg_tblspc/")) {
-            return "A tablespace was created after the backup. This server cannot replay that, because it would overwrite the tablespace of the member. Use a backup that was taken after CREATE TABLESPACE.";
+            return "A tablespace was created after the backup. This server cannot replay that, because it would overwrite the tablespace of the member. Use a backup that was taken after CREATE TABLESPACE. The leader takes one unless both schedules are off.";
         } else if (!hasBegun && !startup.isEmpty()) {
             return "PostgreSQL does not start: %s. If a setting is the cause, override it with --set NAME=VALUE."
                     .formatted(summary.apply(String.join("; ", startup)));

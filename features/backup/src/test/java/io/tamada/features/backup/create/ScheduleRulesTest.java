@@ -30,7 +30,7 @@ class ScheduleRulesTest {
     }
 
     private String due(String json, String now) {
-        var due = ScheduleRules.due(settings(json), sketch.build(), 1, Instant.parse(now));
+        var due = ScheduleRules.due(settings(json), sketch.build(), 1, null, Instant.parse(now));
         return due == null ? "none" : due.full() ? "full" : "diff";
     }
 
@@ -90,8 +90,27 @@ class ScheduleRulesTest {
         sketch.wal(1, 7, 8);
 
         assertThat(due(off, "2027-01-04T00:09:00Z")).isEqualTo("diff");
-        assertThat(ScheduleRules.due(settings(off), new CatalogSketch().build(), 1, minute(0)))
+        assertThat(
+                        ScheduleRules.due(
+                                settings(off), new CatalogSketch().build(), 1, null, minute(0)))
                 .isEqualTo(new ScheduleRules.DueBackup(true, "the repository has no backup"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {}                                          | 0  | false
+                    {}                                          | 3  | true
+                    {}                                          | 11 | false
+                    {"schedule": "off"}                         | 3  | true
+                    {"schedule": "off", "full_schedule": "off"} | 3  | false
+                    """)
+    void aTablespaceThatIsNewerThanEveryBackupCallsForOne(String json, int change, boolean isDue) {
+        var due = ScheduleRules.due(settings(json), sketch.build(), 1, minute(change), minute(10));
+
+        assertThat(due != null && !due.full()).isEqualTo(isDue);
     }
 
     @Test
