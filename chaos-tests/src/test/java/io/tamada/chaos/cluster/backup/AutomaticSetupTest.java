@@ -39,9 +39,9 @@ class AutomaticSetupTest {
         Path repository = cluster.directory().resolve("repository");
         Launched.giveToPostgres(Files.writeString(secret, "the first cluster secret\n"));
         Path second = cluster.directory().resolve("second");
-        Launched.giveToPostgres(Files.createDirectory(second));
-        // This file makes the first attempt fail.
+        // These files make the first attempts fail.
         Files.createFile(repository);
+        Files.createFile(second);
         String section =
                 "tamada: {secret_file: %s, backup: {initial: {repository: %s, passphrase: %s, second_repository: %s, second_passphrase: %3$s-2}}}\n"
                         .formatted(secret, repository, PASSPHRASE, second);
@@ -50,6 +50,8 @@ class AutomaticSetupTest {
         cluster.start();
 
         awaitLog(first, "could not be set up");
+        assertThat(cluster.tamada("backup", "status"))
+                .contains(repository + " could not be set up");
         // No setting of the user may break the backup.
         Sql.execute(
                 first.postgresPort(),
@@ -68,6 +70,11 @@ class AutomaticSetupTest {
         awaitLog(first, "Backups to " + repository + " are set up");
         assertThat(cluster.tamada("backup", "status"))
                 .contains(repository + " (encrypted)", "Restorable:  from");
+        awaitLog(first, second + " could not be set up");
+        assertThat(cluster.tamada("backup", "status", "--second"))
+                .contains(second + " could not be set up");
+        Files.delete(second);
+        Launched.giveToPostgres(Files.createDirectory(second));
         awaitLog(first, "Backups to " + second + " are set up");
         assertThat(cluster.tamada("backup", "status", "--second"))
                 .contains(second + " (encrypted)", "Restorable:  from");

@@ -238,6 +238,7 @@ final class BackupFeature
 
     @Override
     public void check(Diagnosis diagnosis) {
+        automaticSetups.forEach(setup -> setup.check(diagnosis));
         configurationProblems.forEach(
                 (number, problem) ->
                         diagnosis.fail(

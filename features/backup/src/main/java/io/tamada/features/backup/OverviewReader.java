@@ -33,21 +33,25 @@ final class OverviewReader {
     private final CurrentTimeline currentTimeline;
     private final BackupRecords records;
     private final Supplier<@Nullable ArchiverStatus> archiver;
+    private final Supplier<@Nullable String> setupProblem;
 
     /// @param archiver returns the status of archiving on the leader.
+    /// @param setupProblem returns why the automatic setup of this member fails.
     OverviewReader(
             RepositoryConfig config,
             LocalRepository localRepository,
             CatalogCache catalogs,
             CurrentTimeline currentTimeline,
             BackupRecords records,
-            Supplier<@Nullable ArchiverStatus> archiver) {
+            Supplier<@Nullable ArchiverStatus> archiver,
+            Supplier<@Nullable String> setupProblem) {
         this.config = config;
         this.localRepository = localRepository;
         this.catalogs = catalogs;
         this.currentTimeline = currentTimeline;
         this.records = records;
         this.archiver = archiver;
+        this.setupProblem = setupProblem;
     }
 
     BackupOverview read(Duration maxAge) throws UnavailableException, InterruptedException {
@@ -88,7 +92,7 @@ final class OverviewReader {
                 catalog == null ? null : ScheduleRules.nextBackup(settings, catalog),
                 cached.isCurrent(),
                 cached.readAt(),
-                cached.problem(),
+                repository == null ? setupProblem.get() : cached.problem(),
                 backups,
                 periods,
                 window.gaps().stream()

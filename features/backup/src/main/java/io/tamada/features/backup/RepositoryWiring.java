@@ -87,6 +87,7 @@ public final class RepositoryWiring {
     private final RepositoryOwnership ownership;
     private final LocalRepository localRepository;
     private final CatalogCache catalogs;
+    private final AutomaticSetup automaticSetup;
 
     RepositoryWiring(FeatureContext context, RepositoryNumber number) {
         this(
@@ -124,6 +125,7 @@ public final class RepositoryWiring {
                         localRepository::pgBackRest,
                         archivers::archivedPosition,
                         context.threads());
+        this.automaticSetup = new AutomaticSetup(context, config, operations);
     }
 
     RepositoryConfig config() {
@@ -277,7 +279,8 @@ public final class RepositoryWiring {
                 catalogs,
                 currentTimeline,
                 records,
-                () -> archivers.statusOfLeader(archiver));
+                () -> archivers.statusOfLeader(archiver),
+                automaticSetup::problem);
     }
 
     ReadinessProbe readinessProbe() {
@@ -286,7 +289,7 @@ public final class RepositoryWiring {
     }
 
     AutomaticSetup automaticSetup() {
-        return new AutomaticSetup(context, config, operations);
+        return automaticSetup;
     }
 
     StandbyServer standbyServer() {

@@ -76,7 +76,10 @@ final class BackupText {
 
     static String status(RepositoryNumber number, BackupOverview overview, List<String> warnings) {
         if (overview.repository() == null) {
-            return number.notConfigured() + "\n";
+            return (overview.problem() == null
+                            ? number.notConfigured()
+                            : overview.problem() + "\nThe leader keeps trying.")
+                    + "\n";
         }
         StringBuilder text = new StringBuilder();
         line(

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param current whether the repository was read as recently as the request has asked. If it was
 ///     not, a read is in progress, and the request can be repeated.
 /// @param readAt when the repository was last read successfully.
-/// @param problem why the latest read of the repository has failed.
+/// @param problem why the latest read of the repository has failed. Without a repository, the
+///     leader reports here why its automatic setup has not succeeded.
 /// @param backups oldest first, including those from before a major upgrade.
 /// @param window the periods to which the cluster can be restored, oldest first.
 /// @param gaps the WAL that is missing from the archive.

@@ -4,6 +4,7 @@ import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.dcs.secret.SecretStore;
 import io.tamada.dcs.secret.SecretStoreException;
+import io.tamada.features.api.Diagnosis;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.api.SecretStores;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -50,6 +51,8 @@ public final class AutomaticSetup {
     /// The latest configuration that has ruled the setup out, which need not be examined again.
     private @Nullable ClusterConfig declined;
 
+    private volatile @Nullable String problem;
+
     public AutomaticSetup(
             FeatureContext context, RepositoryConfig config, OperationStarter starter) {
         this.context = context;
@@ -82,6 +85,20 @@ public final class AutomaticSetup {
                 && !context.clusterConfig().equals(declined);
     }
 
+    /// Returns why this member's attempts have not succeeded so far, or null if none has failed.
+    public @Nullable String problem() {
+        return problem;
+    }
+
+    /// Reports the [#problem] to `tamada doctor`.
+    public void check(Diagnosis diagnosis) {
+        String text = problem;
+        if (text != null) {
+            diagnosis.warn(
+                    number.subject("backups"), "the automatic setup has not succeeded", text);
+        }
+    }
+
     private @Nullable InitialBackupSettings initial() {
         return InitialBackupSettings.of(number, context.settings().values());
     }
@@ -95,6 +112,14 @@ public final class AutomaticSetup {
     }
 
     private void run(InitialBackupSettings initial) throws InterruptedException {
+        try {
+            repeatAttempts(initial);
+        } finally {
+            problem = null;
+        }
+    }
+
+    private void repeatAttempts(InitialBackupSettings initial) throws InterruptedException {
         String location = initial.repository().location();
         Duration delay = MIN_RETRY_DELAY;
         while (awaitMembers(initial)) {
@@ -112,14 +137,16 @@ public final class AutomaticSetup {
                 }
                 return;
             } catch (BackupException failure) {
+                problem =
+                        "Backups to %s could not be set up. %s"
+                                .formatted(location, failure.reason());
                 LOG.warn(
-                        "Backups to {} could not be set up. {} The next attempt follows in {} s. To stop the attempts, run tamada config edit -s {}=false.",
-                        location,
-                        failure.reason(),
+                        "{} The next attempt follows in {} s. To stop the attempts, run tamada config edit -s {}=false.",
+                        problem,
                         delay.toSeconds(),
                         number.key(InitialBackupSettings.AUTOMATIC_SETUP.key()));
             }
-            sleepUnlessReloaded(initial, delay);
+            sleepWhileWanted(initial, delay);
             delay = Collections.min(List.of(delay.multipliedBy(2), MAX_RETRY_DELAY));
         }
     }
@@ -134,10 +161,10 @@ public final class AutomaticSetup {
                 return true;
             }
             if (!obstacle.equals(logged) && quietUntil.hasPassed()) {
-                LOG.warn(
-                        "Backups to {} are not set up yet. {}",
-                        initial.repository().location(),
-                        obstacle);
+                problem =
+                        "Backups to %s are not set up yet. %s"
+                                .formatted(initial.repository().location(), obstacle);
+                LOG.warn("{}", problem);
                 logged = obstacle;
             }
             Thread.sleep(logged.isEmpty() ? POLL_INTERVAL : MIN_RETRY_DELAY);
@@ -197,12 +224,13 @@ public final class AutomaticSetup {
         }
     }
 
-    private void sleepUnlessReloaded(InitialBackupSettings initial, Duration delay)
+    private void sleepWhileWanted(InitialBackupSettings initial, Duration delay)
             throws InterruptedException {
         Deadline end = Deadline.after(delay, context.clock());
-        while (!end.hasPassed() && initial.equals(initial())) {
+        // The configuration may still name the repository of the attempt that has just been undone.
+        do {
             Thread.sleep(POLL_INTERVAL);
-        }
+        } while (!end.hasPassed() && isWanted(initial));
     }
 
     private OperationsFeature operations() {
