@@ -31,16 +31,21 @@ public record RemoteSource(
     /// The slot from which a standby region streams.
     public static final String REGION_SLOT = "tamada_region";
 
+    /// The names of the slots from which followers stream begin with this text.
+    public static final String FOLLOWER_SLOT_PREFIX = "tamada_follower_";
+
     public RemoteSource {
         createReplicaMethods = List.copyOf(createReplicaMethods);
     }
 
     /// Returns how soon the source should give up a silent standby that uses this slot, or null for
-    /// its default. The leaders of a standby region share one slot. If the machine of one fails,
-    /// the next cannot stream until the former WAL sender has exited, which by default takes a
-    /// minute.
+    /// its default. The leaders of a standby region or of a follower share one slot. If the machine
+    /// of one fails, the next cannot stream until the former WAL sender has exited, which by
+    /// default takes a minute.
     public static @Nullable Duration senderTimeoutOf(@Nullable String slot) {
-        return REGION_SLOT.equals(slot) ? Duration.ofSeconds(10) : null;
+        return slot != null && (slot.equals(REGION_SLOT) || slot.startsWith(FOLLOWER_SLOT_PREFIX))
+                ? Duration.ofSeconds(10)
+                : null;
     }
 
     /// Returns whether a standby that uses this slot must not reconnect of its own accord. That

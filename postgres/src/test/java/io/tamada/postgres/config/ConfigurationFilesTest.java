@@ -118,12 +118,14 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void onlyTheLeaderOfAStandbyRegionShortensTheTimeoutOfItsWalSender() throws Exception {
+    void onlyTheLeaderOfARegionOrAFollowerShortensTheTimeoutOfItsWalSender() throws Exception {
         Upstream there = new Upstream("10.9.0.1", 5432);
         Path file = data.resolve("postgresql.conf");
 
-        write(dynamic(Map.of(), List.of()), new Recovery(there, "tamada_region", new TreeMap<>()));
-        assertThat(file).content().contains(" options=''-c wal_sender_timeout=10000''");
+        for (String slot : List.of("tamada_region", "tamada_follower_reports_25ad0bbe")) {
+            write(dynamic(Map.of(), List.of()), new Recovery(there, slot, new TreeMap<>()));
+            assertThat(file).content().contains(" options=''-c wal_sender_timeout=10000''");
+        }
 
         write(dynamic(Map.of(), List.of()), new Recovery(there, "node_1", new TreeMap<>()));
         assertThat(file).content().doesNotContain("wal_sender_timeout");

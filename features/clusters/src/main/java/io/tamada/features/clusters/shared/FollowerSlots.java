@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// dynamic configuration that a change of these would break a follower.
 public final class FollowerSlots {
 
-    private static final String PREFIX = "tamada_follower_";
+    private static final String PREFIX = RemoteSource.FOLLOWER_SLOT_PREFIX;
 
     private FollowerSlots() {}
 
