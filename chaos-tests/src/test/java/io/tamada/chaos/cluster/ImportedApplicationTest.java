@@ -390,6 +390,28 @@ class ImportedApplicationTest {
     }
 
     @Test
+    void anExportWhosePoliciesNameOnlyTheReaderDoesNotRestrictTheOwner() throws Exception {
+        lab.db("create ledger");
+        psql(
+                "ledger",
+                "CREATE TABLE entry AS SELECT generate_series(1, 3) AS id; ALTER TABLE entry ENABLE ROW LEVEL SECURITY; CREATE POLICY few ON entry TO ledger_reader USING (id = 1)");
+        lab.source.administer("postgres", "CREATE DATABASE ledger");
+        restoreExport(
+                "ledger", "postgresql://rdsadmin@127.0.0.1:%d/ledger".formatted(lab.source.port));
+        assertThat(lab.source.administer("ledger", "SELECT roles::text FROM pg_policies"))
+                .isEqualTo("{ledger_reader}");
+
+        assertThat(lab.db("import journal --from ledger.dump"))
+                .contains("the read-only logins stand for ledger_reader");
+        assertThat(psql("journal", "SELECT count(*) FROM entry")).isEqualTo("3");
+        assertThat(psql("journal", "SELECT 'journal_reader' = ANY (roles) FROM pg_policies"))
+                .isEqualTo("t");
+        assertThat(lab.db("import check other --from ledger.dump --app-role ledger_reader"))
+                .contains("the logins that write stand for ledger_reader")
+                .doesNotContain("the read-only logins stand for");
+    }
+
+    @Test
     void aTransactionPoolerIsRefusedBeforeAnySessionChanges() throws Exception {
         lab.source.createDatabase("pooled", "CREATE TABLE sale AS SELECT 1 AS id");
         int port = FreePorts.next();

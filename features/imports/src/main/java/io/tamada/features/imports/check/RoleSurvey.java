@@ -117,16 +117,17 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
     /// A dump does not show who logs in, and only that of `pg_dumpall` has the memberships.
     ImportRoles ofFile(ScriptContents contents) {
         List<String> named = contents.policyRoles();
-        String reader = request.readerRole() == null ? readerOfExport(named) : request.readerRole();
-        List<String> candidates =
+        List<String> own =
                 named.stream()
                         .filter(
                                 it ->
                                         !SWITCHED.contains(it)
                                                 && !it.startsWith("pg_")
-                                                && !it.matches(ProviderObjects.ROLES)
-                                                && !it.equals(reader))
+                                                && !it.matches(ProviderObjects.ROLES))
                         .toList();
+        String reader =
+                request.readerRole() == null ? readerOfExport(own, contents) : request.readerRole();
+        List<String> candidates = own.stream().filter(it -> !it.equals(reader)).toList();
         String application = request.appRole();
         if (application == null && candidates.size() == 1) {
             application = candidates.getFirst();
@@ -193,11 +194,13 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         return roles;
     }
 
-    /// The policies in an export of Tamada name the two roles of its database.
-    private static @Nullable String readerOfExport(List<String> named) {
+    /// The policies in an export of Tamada name both roles of its database, or only one. Unlike
+    /// most other dumps, an export names no owners.
+    private @Nullable String readerOfExport(List<String> named, ScriptContents contents) {
+        boolean isAlone = named.size() == 1 && contents.tableOwners().isEmpty();
         return named.stream()
-                .filter(it -> it.endsWith("_reader"))
-                .filter(it -> named.contains(it.replaceFirst("_reader$", "_owner")))
+                .filter(it -> it.endsWith("_reader") && !it.equals(request.appRole()))
+                .filter(it -> isAlone || named.contains(it.replaceFirst("_reader$", "_owner")))
                 .findFirst()
                 .orElse(null);
     }
