@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,21 @@ public record DedicatedFiles(Path hostFile, Path hostData, String name) {
     /// Returns the directory that holds the data of all dedicated clusters.
     public static Path directoryOf(Path hostData) {
         return hostData.resolveSibling(hostData.getFileName() + ".clusters");
+    }
+
+    /// Returns the names of the dedicated clusters that have a node on this machine.
+    public static List<String> namesOn(Path hostFile, Path hostData) throws IOException {
+        Path directory = directoryOf(hostData);
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(it -> String.valueOf(it.getFileName()))
+                    .filter(DedicatedFiles::isName)
+                    .filter(name -> new DedicatedFiles(hostFile, hostData, name).config() != null)
+                    .sorted()
+                    .toList();
+        }
     }
 
     public Path data() {

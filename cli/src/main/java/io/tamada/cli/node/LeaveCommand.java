@@ -6,7 +6,9 @@ import io.tamada.command.GroupedAs;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.SingleMemberOption;
 import io.tamada.command.YesOption;
+import io.tamada.config.AgentSettings;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Remove a node from the cluster permanently.",
             "Its etcd member and its replication slot are removed too. Without NAME, the node"
-                    + " of this machine steps down and stops; in a container, run the command with"
+                    + " of this machine steps down and stops, as do its nodes of dedicated clusters; in a container, run the command with"
                     + " docker exec. With NAME, a node that is stopped or lost is removed; run the"
                     + " command on any other node."
         },
@@ -50,18 +52,34 @@ public final class LeaveCommand extends DcsCommand {
             throws DcsOptions.CommandException, IOException, InterruptedException {
         String name = memberOption.selected(argument);
         if (name == null) {
-            new LocalDeparture(store.localAgent(), this::printLine).run(this::confirm);
+            removeLocalNodes(store);
         } else if (name.isBlank() || name.length() > NAME_LIMIT) {
             // A script's unset variable must not remove the local node.
             throw DcsOptions.CommandException.usage(
                     "NAME: found %d characters, expected the name of a member, of 1 to %d characters"
                             .formatted(name.strip().length(), NAME_LIMIT));
         } else {
-            new MemberRemoval(store.settings(), this::printLine).run(name.strip(), this::confirm);
+            new MemberRemoval(store.settings(), this::printLine)
+                    .run(name.strip(), node -> confirm(node, ""));
         }
     }
 
-    private void confirm(String node) throws DcsOptions.CommandException {
-        yes.requireOnTerminal(this, "Remove %s from the cluster permanently?".formatted(node));
+    /// The host's node leaves first, so that a refusal changes nothing.
+    private void removeLocalNodes(DcsOptions store)
+            throws DcsOptions.CommandException, IOException, InterruptedException {
+        AgentSettings agent = store.localAgent();
+        DedicatedDeparture dedicated = DedicatedDeparture.of(store, agent);
+        new LocalDeparture(agent, this::printLine).run(node -> confirm(node, dedicated.inPrompt()));
+        List<String> staying = dedicated.run(this::printLine);
+        if (!staying.isEmpty()) {
+            warn(
+                    "This machine still has a node of these dedicated clusters, and may have the only copy of their data: %s. Keep it running until you have moved the data, or have corrected the error and repeated this command."
+                            .formatted(String.join(", ", staying)));
+        }
+    }
+
+    private void confirm(String node, String otherClusters) throws DcsOptions.CommandException {
+        yes.requireOnTerminal(
+                this, "Remove %s from the cluster%s permanently?".formatted(node, otherClusters));
     }
 }

@@ -117,7 +117,7 @@ record UnmanageInspection(AgentSettings agent, Path file, DcsSettings store, Own
                                         view,
                                         members.values(),
                                         Dependencies.of(view),
-                                        dedicated())));
+                                        DedicatedFiles.namesOn(file, data()))));
         reasons.addAll(survey.refusals());
         refuse(reasons);
 
@@ -233,20 +233,6 @@ record UnmanageInspection(AgentSettings agent, Path file, DcsSettings store, Own
                                     .formatted(service.unit())));
         }
         return service;
-    }
-
-    private List<String> dedicated() throws IOException {
-        Path directory = DedicatedFiles.directoryOf(data());
-        if (Files.notExists(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.map(it -> String.valueOf(it.getFileName()))
-                    .filter(DedicatedFiles::isName)
-                    .filter(name -> new DedicatedFiles(file, data(), name).config() != null)
-                    .sorted()
-                    .toList();
-        }
     }
 
     private ManagedServer server() throws CommandException, IOException {
