@@ -3,9 +3,11 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import io.tamada.chaos.cluster.backup.TestS3;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,55 @@ class DedicatedClusterTest {
         // The leader looks for expired backups every 30 s.
         nodes.await("[ -z \"$(ls repository/clusters)\" ]", SetupNodes.TIMEOUT);
         assertThat(repository.resolve("backup/main/backup.info")).exists();
+    }
+
+    @Test
+    @Thorough
+    void newKeysOfTheHostReachTheCluster() throws IOException {
+        try (TestS3 s3 = new TestS3(nodes.place)) {
+            String setup =
+                    "TAMADA_BACKUP_S3_KEY=%s tamada -c db1.yml backup setup --to %s %s"
+                            .formatted(TestS3.KEY, TestS3.LOCATION, String.join(" ", s3.options()));
+            nodes.first("");
+            nodes.allowClusters(1);
+            nodes.run("TAMADA_BACKUP_S3_SECRET=%s %s".formatted(TestS3.SECRET, setup));
+            nodes.tamada(1, "cluster create shop");
+            awaitBackupSetups(1);
+
+            s3.close();
+            s3.start("another-secret-key");
+            nodes.run("TAMADA_BACKUP_S3_SECRET=another-secret-key " + setup);
+
+            awaitBackupSetups(2);
+            nodes.tamada(1, "backup create --cluster shop");
+        }
+    }
+
+    private void awaitBackupSetups(int count) {
+        nodes.await(
+                "test $(tamada -c db1.yml operation list --cluster shop | grep -c 'backup-setup.*succeeded') = "
+                        + count,
+                Duration.ofMinutes(3));
+    }
+
+    @Test
+    @Thorough
+    void aMachineThatIsRemovedLeavesEveryClusterThatHasAnotherNode() throws IOException {
+        nodes.run(nodes.first("").lastLine() + nodes.own(2));
+        nodes.allowClusters(1, 2);
+        nodes.tamada(1, "cluster create shop");
+        nodes.tamada(1, "cluster create alone --nodes 1");
+        int leaving = Files.exists(nodes.clusters(1).resolve("alone/PG_VERSION")) ? 1 : 2;
+
+        assertThat(nodes.tamada(leaving, "node remove"))
+                .contains("the only copy of their data: alone.");
+
+        assertThat(nodes.tamada(3 - leaving, "node list --cluster shop"))
+                .doesNotContain("db" + leaving);
+        assertThat(nodes.tamada(3 - leaving, "list shop")).contains("Leader");
+        assertThat(nodes.clusters(leaving).resolve("shop/PG_VERSION")).exists();
+        assertThat(nodes.clusters(leaving).resolve("shop/postmaster.pid")).doesNotExist();
+        assertThat(nodes.tamada(leaving, "list alone")).contains("Leader");
     }
 
     @Test

@@ -56,9 +56,14 @@ public final class TestS3 implements AutoCloseable {
 
     /// Starts the server again after [#close].
     public void start() {
+        start(SECRET);
+    }
+
+    /// Starts the server again, and lets it accept only this secret key.
+    public void start(String secret) {
         String line =
                 "rclone serve s3 data --config /dev/null --addr 127.0.0.1:%d --cert cert.pem --key key.pem --auth-key %s,%s"
-                        .formatted(port, KEY, SECRET);
+                        .formatted(port, KEY, secret);
         server =
                 Launched.start(
                         Launched.As.CALLER,

@@ -274,6 +274,14 @@ final class BackupFeature
     }
 
     @Override
+    public String accessOf(ClusterConfig config) {
+        Repository repository = BackupSettings.of(config).repository();
+        return repository == null || repository.isDirectory()
+                ? ""
+                : String.join(" ", repository.arguments()) + " " + repository.credentials();
+    }
+
+    @Override
     public SetupInvocation prepareSetup(String location) throws IOException {
         return first.nestedRepositories().prepareSetup(location);
     }

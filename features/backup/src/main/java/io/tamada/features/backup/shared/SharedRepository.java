@@ -30,6 +30,10 @@ public interface SharedRepository {
     /// Whether a cluster has never had a repository, as opposed to having disabled its backups.
     boolean isUnconfigured(ClusterConfig config);
 
+    /// Returns a text that changes whenever the keys or the options of the repository in a
+    /// configuration do. It contains no secret.
+    String accessOf(ClusterConfig config);
+
     /// Prepares a location below this cluster's repository, and returns the command with which
     /// another cluster sets up its backups there.
     SetupInvocation prepareSetup(String location) throws IOException;

@@ -1,5 +1,6 @@
 package io.tamada.features.clusters.host;
 
+import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.shared.SharedRepository;
 import io.tamada.features.clusters.inventory.ClusterInventory;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
@@ -27,17 +28,30 @@ public record InheritedBackups(HostMachine host) {
         return repository == null ? null : "%s/clusters/%s-%s".formatted(repository, name, id);
     }
 
-    /// Does nothing if the host has no repository, or if the cluster has ever had one.
+    /// Sets up the backups of a cluster that has never had a repository. As long as the cluster
+    /// uses that path, the setup is repeated whenever the keys or the options of the host change.
     public void setUp(DedicatedCluster cluster, Path config)
             throws IOException, InterruptedException {
         String location = locationOf(cluster.name(), cluster.id());
-        if (location == null || !host.backups().isUnconfigured(host.nodeAt(config).config())) {
+        if (location == null) {
             return;
         }
-        host.updateCluster(cluster.id(), it -> it.withBackupLocation(location));
-        SharedRepository.SetupInvocation setup = host.backups().prepareSetup(location);
-        host.run(config, setup.arguments(), setup.variables());
-        LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
+        SharedRepository backups = host.backups();
+        String access = backups.accessOf(host.config());
+        ClusterConfig own = host.nodeAt(config).config();
+        // An earlier release records no access, so the present one is taken as the first.
+        boolean hasChanged =
+                cluster.backupAccess() != null && !access.equals(cluster.backupAccess());
+        if (backups.isUnconfigured(own)
+                || (hasChanged && location.equals(backups.repositoryOf(own)))) {
+            host.updateCluster(cluster.id(), it -> it.withBackupLocation(location));
+            SharedRepository.SetupInvocation setup = backups.prepareSetup(location);
+            host.run(config, setup.arguments(), setup.variables());
+            LOG.info("The dedicated cluster {} is backed up to {}", cluster.name(), location);
+        }
+        if (!access.equals(cluster.backupAccess())) {
+            host.updateCluster(cluster.id(), it -> it.withBackupAccess(access));
+        }
     }
 
     /// Keeps a copy of the list of backups that are to expire on this machine, and restores the

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes the names of its machines in the host cluster.
 /// @param departed former machines that have left the host cluster.
 /// @param backupLocation the repository that the host has assigned; empty if it has assigned none.
+/// @param backupAccess identifies the keys and the options that the host last had for that
+///     repository; null if they are not known.
 /// @param origin null if the cluster has taken nothing from another one.
 @RecordBuilder
 public record DedicatedCluster(
@@ -37,6 +39,7 @@ public record DedicatedCluster(
         List<String> nodes,
         List<String> departed,
         String backupLocation,
+        @Nullable String backupAccess,
         @Nullable ClusterOrigin origin)
         implements DedicatedClusterBuilder.With {
 

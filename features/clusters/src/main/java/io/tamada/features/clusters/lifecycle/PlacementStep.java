@@ -175,6 +175,7 @@ record PlacementStep(CreationKind kind, HostMachine host, LocalClusters local)
                                         chosen,
                                         List.of(),
                                         "",
+                                        null,
                                         source == null ? null : origin(source)),
                                 "");
                     }

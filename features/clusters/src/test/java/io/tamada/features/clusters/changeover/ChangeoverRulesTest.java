@@ -170,6 +170,7 @@ class ChangeoverRulesTest {
                         List.of("db1"),
                         List.of(),
                         "",
+                        null,
                         null);
         JsonNode same =
                 parameters

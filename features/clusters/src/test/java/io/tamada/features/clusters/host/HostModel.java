@@ -218,6 +218,7 @@ public final class HostModel implements OperationModel {
                         NODES,
                         List.of(),
                         "",
+                        null,
                         origin);
         clusters.put(
                 name,

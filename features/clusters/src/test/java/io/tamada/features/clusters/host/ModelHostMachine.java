@@ -296,6 +296,11 @@ final class ModelHostMachine extends HostMachine {
             }
 
             @Override
+            public String accessOf(ClusterConfig config) {
+                return "";
+            }
+
+            @Override
             public SetupInvocation prepareSetup(String location) {
                 throw new UnsupportedOperationException("No operation sets up backups.");
             }

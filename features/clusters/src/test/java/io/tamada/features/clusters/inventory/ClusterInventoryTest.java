@@ -32,6 +32,7 @@ public class ClusterInventoryTest {
                 names,
                 List.of(),
                 "",
+                null,
                 null);
     }
 

@@ -44,6 +44,7 @@ class FollowerRulesTest {
                 List.of("a"),
                 List.of(),
                 "",
+                null,
                 new ClusterOrigin(kind, "shop", null, /* awaitsData= */ false));
     }
 

@@ -281,6 +281,11 @@ final class TopologyModel implements OperationModel {
         }
 
         @Override
+        public String accessOf(ClusterConfig config) {
+            return "";
+        }
+
+        @Override
         public SetupInvocation prepareSetup(String location) {
             throw new UnsupportedOperationException();
         }
