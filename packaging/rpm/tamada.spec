@@ -4,9 +4,9 @@ Release: 1
 Summary: High availability for PostgreSQL
 License: Apache-2.0
 Requires: glibc >= %{glibc}, libstdc++, openssl, postgresql-server, util-linux, findutils
-# Red Hat itself has no package of etcd; the PostgreSQL project's repository has.
-Recommends: etcd
-Suggests: haproxy, pgbackrest, pgbouncer
+# Red Hat itself has no packages of etcd and pgBackRest; the PostgreSQL project's repository has.
+Recommends: etcd, pgbackrest
+Suggests: haproxy, pgbouncer
 AutoReqProv: no
 
 %description
