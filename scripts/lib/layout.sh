@@ -12,7 +12,7 @@ source_date_epoch() { date --date="$(pom_property project.build.outputTimestamp)
 
 build_layout() {
     shipping=yes
-    require_tools unzip
+    require_tools unzip jq
     build
     SOURCE_DATE_EPOCH=$(source_date_epoch)
     export SOURCE_DATE_EPOCH
