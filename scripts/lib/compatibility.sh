@@ -2,7 +2,8 @@
 # Provides the other programs with which the tests of compatibility share a cluster. Requires result.sh. Each function adds
 # to `options`, unless these already name a program.
 
-last_release=4077f4a1
+# The newest tag of a release before this commit. The release that precedes all tags is known only by its commit.
+last_release=$(git -C "$root" describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2>/dev/null) || last_release=4077f4a1
 earlier_checkout=$root/.build/release-$last_release
 patroni_version=4.1.4
 own_patroni=$root/.build/patroni-$patroni_version
@@ -13,7 +14,7 @@ in_last_release() {
     mkdir -p "$root/.build"
     {
         { [ -d "$earlier_checkout" ] || git clone --quiet --no-checkout "$root" "$earlier_checkout"; } &&
-            git -C "$earlier_checkout" checkout --quiet --detach $last_release && "$earlier_checkout/tamada" "$1"
+            git -C "$earlier_checkout" checkout --quiet --detach "$last_release" && "$earlier_checkout/tamada" "$1"
     } >"$earlier_checkout.log" 2>&1
 }
 
