@@ -36,6 +36,9 @@ apt_packages() {
     etcdctl) echo etcd-client ;;
     gcc) echo gcc libc6-dev ;;
     ip) echo iproute2 ;;
+    apt-ftparchive) echo apt-utils ;;
+    createrepo_c) echo createrepo-c ;;
+    rpmsign) echo rpm ;;
     psycopg) echo python3-psycopg ;;
     qemu-*-static) echo qemu-user-static ;;
     *) echo "$1" ;;

@@ -57,6 +57,7 @@ how_to_get() {
     rpm) echo "rpmbuild, which builds the .rpm: the package rpm or rpm-build" ;;
     patroni) echo "patronictl, for the compatibility tests: the package patroni" ;;
     qemu-*-static) echo "$1, which emulates an old processor: the package qemu-user-static" ;;
+    apt-ftparchive | createrepo_c | rpmsign) echo "$1: the package $(apt_packages "$1")" ;;
     ip) echo "ip: the package iproute2" ;;
     psycopg) echo "psycopg 3, for the application of the journeys: the package python3-psycopg" ;;
     *) echo "$1: the package $1" ;;
@@ -70,9 +71,11 @@ try_to_install() {
     [ $# = 0 ] || apt_install "$@"
 }
 
-# Installs the build tools and the named tools. If any is still missing afterwards, it says how to get it and exits.
-require_tools() {
-    set -- jdk maven gcc "$@"
+# Installs the build tools and the named tools.
+require_tools() { require_programs jdk maven gcc "$@"; }
+
+# Installs the named tools. If any is still missing afterwards, it says how to get it and exits.
+require_programs() {
     # shellcheck disable=SC2046 # This is a list of words.
     try_to_install $(missing_tools "$@")
     missing=$(missing_tools "$@")
