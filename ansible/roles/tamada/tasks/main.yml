@@ -1,0 +1,44 @@
+---
+- name: Check the variables
+  ansible.builtin.import_tasks: validate.yml
+
+- name: Inspect the hosts
+  ansible.builtin.import_tasks: inspect.yml
+
+- name: Decide whether to create a cluster or to join one
+  ansible.builtin.import_tasks: decide.yml
+
+# In check mode, a new host has no repository from which the package manager could simulate an installation.
+- name: Configure the package repository
+  ansible.builtin.import_tasks: repository.yml
+  when: tamada_host.is_node or not ansible_check_mode
+
+- name: Install the packages
+  module_defaults:
+    ansible.builtin.apt:
+      install_recommends: false
+  block:
+    # The nodes are updated first, because a new host gets the newest release.
+    - name: Update the nodes
+      ansible.builtin.import_tasks: update.yml
+
+    - name: Install Tamada on the new hosts
+      ansible.builtin.import_tasks: install.yml
+
+- name: Set up the new hosts
+  ansible.builtin.import_tasks: setup.yml
+
+# These steps wait for a run in which no host fails, because every node tests the backups, and a URL names the nodes.
+- name: Configure the cluster from one node
+  when:
+    - ansible_play_hosts | length == ansible_play_hosts_all | length
+    - inventory_hostname == tamada_contact
+    - tamada_host.is_node or not ansible_check_mode
+  block:
+    - name: Set up backups
+      ansible.builtin.include_tasks: backups.yml
+      when: tamada_has_backups | bool
+
+    - name: Create the databases
+      ansible.builtin.include_tasks: databases.yml
+      when: tamada_databases | length > 0

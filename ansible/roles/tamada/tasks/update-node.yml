@@ -1,0 +1,36 @@
+---
+# Every host includes this file, so that Ansible keeps the order of the nodes, and stops all hosts after a failure.
+- name: Update {{ tamada_next }}
+  when: inventory_hostname == tamada_next
+  any_errors_fatal: true
+  block:
+    - name: Identify the running agent  # noqa: command-instead-of-module
+      ansible.builtin.command: &agent systemctl show --value --property InvocationID tamada.service
+      register: tamada_agent_before
+      changed_when: false
+
+    # If this run is interrupted after the installation, the next run still has to restart the agent.
+    - name: Mark the agent as outdated
+      ansible.builtin.copy:
+        dest: "{{ tamada_outdated_agent_file }}"
+        content: "{{ tamada_agent_before.stdout }}"
+        mode: "0644"
+
+    - name: Install the newer package, which restarts only the agent  # noqa: package-latest
+      ansible.builtin.package:
+        name: tamada
+        state: latest
+
+    - name: Identify the running agent again  # noqa: command-instead-of-module
+      ansible.builtin.command: *agent
+      register: tamada_agent_after
+      changed_when: false
+
+    # The installation succeeds even if it cannot restart the agent.
+    - name: Restart the agent if the package has not done so
+      ansible.builtin.command: tamada node restart-agent
+      changed_when: true
+      when: tamada_agent_after.stdout == tamada_agent_before.stdout
+
+    - name: Wait for the node
+      ansible.builtin.import_tasks: wait.yml
