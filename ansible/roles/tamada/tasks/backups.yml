@@ -40,7 +40,7 @@
 
     # Without --yes, the command refuses to restart PostgreSQL, which only a server with archive_mode off needs.
     - name: Set up backups, and take the first one
-      ansible.builtin.import_tasks: run-with-secrets.yml
+      ansible.builtin.include_tasks: run-with-secrets.yml
       vars:
         tamada_script_name: tamada backup setup
         tamada_script: |

@@ -1,7 +1,7 @@
 ---
 - name: Identify the operating system
   ansible.builtin.setup:
-    gather_subset: ["!all", "!min", distribution, pkg_mgr, service_mgr]
+    gather_subset: ["!all", "!min", distribution, pkg_mgr, service_mgr, user]
 
 - name: Check the operating system
   ansible.builtin.assert:
@@ -11,6 +11,12 @@
     fail_msg: >-
       Found {{ ansible_facts.distribution }} with {{ ansible_facts.service_mgr }}, expected a system of the Debian or
       Red Hat family with systemd.
+    quiet: true
+
+- name: Check that the role runs as root
+  ansible.builtin.assert:
+    that: ansible_facts.effective_user_id == 0
+    fail_msg: "The role runs as {{ ansible_facts.user_id }}, but needs root. Add `become: true` to the play."
     quiet: true
 
 - name: Read the state of the host
@@ -46,4 +52,4 @@
         quiet: true
 
     - name: Wait for the node
-      ansible.builtin.import_tasks: wait.yml
+      ansible.builtin.include_tasks: wait.yml

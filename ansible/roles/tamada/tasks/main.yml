@@ -1,16 +1,17 @@
 ---
+# All files are included dynamically, because ansible-core 2.19 can lose `become` if an import is nested in a block.
 - name: Check the variables
-  ansible.builtin.import_tasks: validate.yml
+  ansible.builtin.include_tasks: validate.yml
 
 - name: Inspect the hosts
-  ansible.builtin.import_tasks: inspect.yml
+  ansible.builtin.include_tasks: inspect.yml
 
 - name: Decide whether to create a cluster or to join one
-  ansible.builtin.import_tasks: decide.yml
+  ansible.builtin.include_tasks: decide.yml
 
 # In check mode, a new host has no repository from which the package manager could simulate an installation.
 - name: Configure the package repository
-  ansible.builtin.import_tasks: repository.yml
+  ansible.builtin.include_tasks: repository.yml
   when: tamada_host.is_node or not ansible_check_mode
 
 - name: Install the packages
@@ -20,13 +21,13 @@
   block:
     # The nodes are updated first, because a new host gets the newest release.
     - name: Update the nodes
-      ansible.builtin.import_tasks: update.yml
+      ansible.builtin.include_tasks: update.yml
 
     - name: Install Tamada on the new hosts
-      ansible.builtin.import_tasks: install.yml
+      ansible.builtin.include_tasks: install.yml
 
 - name: Set up the new hosts
-  ansible.builtin.import_tasks: setup.yml
+  ansible.builtin.include_tasks: setup.yml
 
 # These steps wait for a run in which no host fails, because every node tests the backups, and a URL names the nodes.
 - name: Configure the cluster from one node

@@ -15,7 +15,7 @@
       when: tamada_contact not in ansible_play_hosts
 
     - name: Create the cluster
-      ansible.builtin.import_tasks: run-with-secrets.yml
+      ansible.builtin.include_tasks: run-with-secrets.yml
       vars:
         tamada_script_name: tamada setup
         tamada_script: |
@@ -43,7 +43,7 @@
           when: tamada_join_command.rc | default(1) != 0
 
 - name: Join the cluster
-  ansible.builtin.import_tasks: run-with-secrets.yml
+  ansible.builtin.include_tasks: run-with-secrets.yml
   vars:
     tamada_script_name: tamada setup --join
     tamada_script: "{{ hostvars[tamada_contact].tamada_join_command.stdout }} {{ tamada_setup_arguments }}"

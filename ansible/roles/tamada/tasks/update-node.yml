@@ -33,4 +33,4 @@
       when: tamada_agent_after.stdout == tamada_agent_before.stdout
 
     - name: Wait for the node
-      ansible.builtin.import_tasks: wait.yml
+      ansible.builtin.include_tasks: wait.yml
