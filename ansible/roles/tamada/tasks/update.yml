@@ -12,7 +12,7 @@
   ansible.builtin.set_fact:
     tamada_update:
       host: "{{ inventory_hostname }}"
-      is_due: "{{ tamada_newer_package is changed }}"
+      is_due: "{{ tamada_newer_package.changed }}"
       is_leader: "{{ tamada_is_leader | default(false) }}"
 
 - name: Update one node at a time

@@ -51,6 +51,7 @@ class LauncherStagesTest {
         for (String file :
                 List.of(
                         ".mvn/jvm.config",
+                        "ansible/playbook.yml",
                         "docker/jvm.options",
                         "packaging/rehearse",
                         "cli/pom.xml",
@@ -73,6 +74,7 @@ class LauncherStagesTest {
         }
         fake("bin/postgres", "echo 'postgres (PostgreSQL) 17.2'");
         fake("bin/shellcheck", "[ \"$FAILING\" != shellcheck ]");
+        fake("bin/ansible-lint", "[ \"$FAILING\" != ansible-lint ]");
         fake(
                 "bin/mvn",
                 """
@@ -104,7 +106,7 @@ class LauncherStagesTest {
         return run(command, "nothing");
     }
 
-    /// @param failing `shellcheck`, or an argument with which Maven fails.
+    /// @param failing `shellcheck`, `ansible-lint`, or an argument with which Maven fails.
     private StageRun run(String command, String failing) throws Exception {
         var builder =
                 new ProcessBuilder("/bin/sh", "-c", command)
@@ -204,7 +206,8 @@ class LauncherStagesTest {
         "-Dgroups=journey, journeys, the tests",
         "-Dgroups=slow|thorough, components, the tests",
         "spotless:check, check, the format check",
-        "shellcheck, check, shellcheck"
+        "shellcheck, check, shellcheck",
+        "ansible-lint, check, ansible-lint"
     })
     void aPartThatFailsEndsCiAndIsNamedInTheClosingLine(String failing, String stage, String part)
             throws Exception {
