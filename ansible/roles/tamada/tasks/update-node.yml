@@ -32,5 +32,18 @@
       changed_when: true
       when: tamada_agent_after.stdout == tamada_agent_before.stdout
 
+    # The list of members can still show what the previous agent has published.
+    - name: Wait until the agent reports the installed version
+      ansible.builtin.command:
+        argv: [tamada, version, --format, json, --member, "{{ tamada_host.name }}"]
+      register: tamada_versions
+      until: >-
+        tamada_versions.rc == 0 and
+        ('(Tamada ' ~ (tamada_versions.stdout | from_json).tamada ~ ')') in (tamada_versions.stdout | from_json).members.values() | join
+      retries: "{{ tamada_attempts }}"
+      delay: 2
+      changed_when: false
+      when: not tamada_host.is_witness
+
     - name: Wait for the node
       ansible.builtin.include_tasks: wait.yml

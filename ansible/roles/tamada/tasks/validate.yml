@@ -33,18 +33,20 @@
         tamada_setup_options must not contain --join, --standby-of, --restore-from, --from-patroni, --output, --overwrite or
         --no-start. Instead of --witness, --backup-to and the passwords, use tamada_witness, tamada_backup_to and tamada_secrets.
 
-# An error in a template would print the values, so only tasks with no_log may read this variable.
+# Ansible reports an undefined variable with the values or the lines around it, even with no_log. This template therefore
+# tests each value before it is used.
 - name: Validate tamada_secrets
+  ansible.builtin.assert:
+    that: not tamada_secret_errors
+    fail_msg: tamada_secrets must map names that begin with TAMADA_ or PATRONI_ to strings, and use only defined variables.
+    quiet: true
   any_errors_fatal: true
-  block:
-    - name: Check the names and the values of the secrets
-      ansible.builtin.assert:
-        that:
-          - tamada_secrets is mapping
-          - tamada_secrets | reject('match', '(TAMADA|PATRONI)_[A-Z0-9_]+$') | list | length == 0
-          - tamada_secrets.values() | reject('string') | list | length == 0
-      no_log: true
-  rescue:
-    - name: Refuse the secrets
-      ansible.builtin.fail:
-        msg: tamada_secrets must map names that begin with TAMADA_ or PATRONI_ to strings, and use only defined variables.
+  vars:
+    tamada_secret_errors: >-
+      {%- if tamada_secrets is defined and tamada_secrets is mapping -%}
+      {%- for name in tamada_secrets -%}
+      {%- if name is not match('(TAMADA|PATRONI)_[A-Z0-9_]+$') -%}name
+      {%- elif tamada_secrets[name] is not defined or tamada_secrets[name] is not string -%}value
+      {%- endif -%}
+      {%- endfor -%}
+      {%- else -%}type{%- endif -%}
