@@ -45,8 +45,7 @@
     tamada_secret_errors: >-
       {%- if tamada_secrets is defined and tamada_secrets is mapping -%}
       {%- for name in tamada_secrets -%}
-      {%- if name is not match('(TAMADA|PATRONI)_[A-Z0-9_]+$') -%}name
-      {%- elif tamada_secrets[name] is not defined or tamada_secrets[name] is not string -%}value
-      {%- endif -%}
+      {%- if name is not match('(TAMADA|PATRONI)_[A-Z0-9_]+$') -%}name{%- endif -%}
+      {%- if tamada_secrets[name] is not defined or tamada_secrets[name] is not string -%}value{%- endif -%}
       {%- endfor -%}
       {%- else -%}type{%- endif -%}

@@ -158,8 +158,7 @@ class AnsibleRoleTest {
         assertThat(last.run("tamada list")).containsPattern("(?s)Leader.*" + Machines.TWO_STREAM);
         assertThat(last.run("tamada backup list")).contains("full");
         assertThat(last.run("tamada backup status -f json")).contains("\"encrypted\" : true");
-        assertThat(last.run("tamada rotate show superuser"))
-                .contains("confidential 'super' $user");
+        assertThat(last.run("tamada rotate show superuser")).contains("confidential 'super' $user");
         assertThat(last.run("pg_lsclusters --no-header")).isEmpty();
         assertThat(changedHosts(play(0, ""))).isEmpty();
     }
@@ -174,8 +173,7 @@ class AnsibleRoleTest {
         assertThat(host("ans1").run("dpkg-query --show tamada")).contains("0.0.1");
 
         assertThat(play(0, ""))
-                .containsPattern(
-                        "(?s)agent of ans3 was.*agent of ans1 was.*agent of ans2 was");
+                .containsPattern("(?s)agent of ans3 was.*agent of ans1 was.*agent of ans2 was");
 
         assertThat(startTimes(nodes)).isEqualTo(started);
         nodes.forEach(it -> assertThat(it.run("dpkg-query -W tamada")).doesNotContain("0.0.1"));
@@ -244,7 +242,8 @@ class AnsibleRoleTest {
     /// Runs a script on this machine, with a key ring of the test's own.
     private String shell(String script) {
         String earlier =
-                System.getProperty("tamada.earlier", BareMachine.shipped("tamada_*.deb").toString());
+                System.getProperty(
+                        "tamada.earlier", BareMachine.shipped("tamada_*.deb").toString());
         String environment = "checkout=$0 url=$1; export GNUPGHOME=\"$PWD/keys\"\n";
         return run("sh", "-ec", environment + script, checkout.toString(), url, earlier);
     }
