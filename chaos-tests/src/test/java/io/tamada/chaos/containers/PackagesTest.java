@@ -27,6 +27,7 @@ class PackagesTest {
         List<BareMachine> all = machines.boot(3, Machines.USUAL + " pgbouncer");
         BareMachine first = all.getFirst();
         BareMachine last = all.getLast();
+        first.run("systemctl stop postgresql 'postgresql@*'");
         String line = "tamada setup --cluster shop --superuser-password chosen";
         for (BareMachine machine : all) {
             assertThat(machine.install(deb)).contains("no service has been started");
@@ -38,6 +39,7 @@ class PackagesTest {
                 dpkg-deb -x /tamada.deb /tmp/unpacked && cd /tmp/unpacked/usr/share/doc/tamada &&
                 links=$(grep -rhoP '\\]\\(\\.\\./\\.\\./\\K[^)#]+' --exclude-dir=internals docs) && ls $links""");
         first.await("tamada doctor", ALL_VOTE);
+        assertThat(first.run("cat /etc/postgresql/*/main/start.conf").lines()).contains("manual");
         assertThat(first.run("systemctl show --property RequiresMountsFor tamada"))
                 .contains("/var/lib/postgresql/tamada/shop");
         assertThat(

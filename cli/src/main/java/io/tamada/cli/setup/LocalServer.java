@@ -102,9 +102,7 @@ record LocalServer(
     void takeFromSystem(Path configuration, Consumer<String> out) throws IOException {
         Path start = DistributionServers.startFile(configuration);
         if (DistributionServers.startsAtBoot(configuration)) {
-            Files.writeString(
-                    start, Files.readString(start).replaceAll(DistributionServers.AUTO, "manual"));
-            out.accept("Set " + start + " to manual, so that this server does not start at boot.");
+            preventStartAtBoot(start, out);
         }
         String unit = Systemctl.unitLedBy(pid);
         if (unit == null) {
@@ -118,6 +116,13 @@ record LocalServer(
         out.accept(
                 "The systemd unit %s is now %s."
                         .formatted(unit, Systemctl.show(unit, "UnitFileState")));
+    }
+
+    /// @param start the `start.conf` of a server of Debian's packages.
+    static void preventStartAtBoot(Path start, Consumer<String> out) throws IOException {
+        Files.writeString(
+                start, Files.readString(start).replaceAll(DistributionServers.AUTO, "manual"));
+        out.accept("Set " + start + " to manual, so that this server does not start at boot.");
     }
 
     void stop() throws IOException {

@@ -334,10 +334,15 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
         }
         for (Path start :
                 DistributionServers.inTheWay(DistributionServers.USUAL, draft.settings())) {
-            obstacles.warn(
-                    "the systemd unit postgresql will start a second server on this"
-                            + " port at boot; to prevent that, run: echo manual >"
-                            + ShellWord.of(start));
+            // This server is stopped now, but would compete with the node at the next boot.
+            if (service.unit() != null && Files.isWritable(start)) {
+                LocalServer.preventStartAtBoot(start, progress::message);
+            } else {
+                obstacles.warn(
+                        "the systemd unit postgresql will start a second server on this"
+                                + " port at boot; to prevent that, run: echo manual >"
+                                + ShellWord.of(start));
+            }
         }
         Files.deleteIfExists(node.begin());
         if (plan.isFirst() && plan.etcd().isEmpty()) {
