@@ -1,9 +1,9 @@
 package io.tamada.chaos.containers.soak;
 
-import java.time.Duration;
-import io.tamada.chaos.cluster.Await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.chaos.cluster.Await;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -124,8 +124,10 @@ final class DataProcedures {
         lab.client.sql("CREATE ROLE %1$s LOGIN REPLICATION PASSWORD '%1$s'".formatted(name));
         lab.client.sql("CREATE DATABASE %1$s OWNER %1$s".formatted(name));
         lab.client.sql("GRANT pg_signal_backend TO " + name);
-        String fill = " -c 'INSERT INTO item (note) SELECT random() FROM generate_series(1, 50000)'";
-        lab.client.run(onSource + " -c 'CREATE TABLE item (id serial PRIMARY KEY, note text)'" + fill);
+        String fill =
+                " -c 'INSERT INTO item (note) SELECT random() FROM generate_series(1, 50000)'";
+        lab.client.run(
+                onSource + " -c 'CREATE TABLE item (id serial PRIMARY KEY, note text)'" + fill);
 
         String command = "URL=%s tamada db import %s --from-env URL --yes".formatted(source, name);
         if (operator.random().nextBoolean()) {
@@ -133,9 +135,12 @@ final class DataProcedures {
         } else {
             operator.run(command, () -> importReaches(name, "in_step"));
             lab.client.run(onSource + fill);
-            operator.run("tamada db import finish --yes " + name, () -> importReaches(name, "finished"));
+            operator.run(
+                    "tamada db import finish --yes " + name, () -> importReaches(name, "finished"));
         }
-        assertThat(operator.anyNode().run("tamada db psql %s -- -XAtc '%s'".formatted(name, CHECKSUM)))
+        assertThat(
+                        operator.anyNode()
+                                .run("tamada db psql %s -- -XAtc '%s'".formatted(name, CHECKSUM)))
                 .endsWith(lab.client.run("%s -c '%s'".formatted(onSource, CHECKSUM)));
 
         operator.run(
@@ -155,11 +160,14 @@ final class DataProcedures {
                         "the import of " + name,
                         Duration.ofMinutes(8),
                         () -> {
-                            List<String> states = SoakOperator.json(operator.anyNode(), status).findValuesAsText("state");
+                            List<String> states =
+                                    SoakOperator.json(operator.anyNode(), status)
+                                            .findValuesAsText("state");
                             String found = states.isEmpty() ? "" : states.getLast();
                             return found.matches("|in_step|finished|failed|cancelled")
                                     ? new Await.Seen.Yes<>(found)
-                                    : new Await.Seen.NotYet<>(operator.anyNode().look(status).output());
+                                    : new Await.Seen.NotYet<>(
+                                            operator.anyNode().look(status).output());
                         });
         return state.equals(wanted);
     }

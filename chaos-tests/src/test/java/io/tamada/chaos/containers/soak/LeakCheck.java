@@ -33,9 +33,16 @@ final class LeakCheck {
                             0,
                             "find /var/lib/postgresql/tamada /tmp /var/tmp -name pg_control | grep -vc /main/global/"),
                     new LeakLimit("temporary files", 10, "find /tmp /var/tmp -type f | wc -l"),
-                    new LeakLimit("files of the agent", 300, "find %s -type f | wc -l".formatted(STATE)),
-                    new LeakLimit("MiB of the agent's files", 600, "du -sm %s | cut -f1".formatted(STATE)),
-                    new LeakLimit("MiB of WAL", 2048, "du -sm /var/lib/postgresql/tamada/main/pg_wal | cut -f1"),
+                    new LeakLimit(
+                            "files of the agent", 300, "find %s -type f | wc -l".formatted(STATE)),
+                    new LeakLimit(
+                            "MiB of the agent's files",
+                            600,
+                            "du -sm %s | cut -f1".formatted(STATE)),
+                    new LeakLimit(
+                            "MiB of WAL",
+                            2048,
+                            "du -sm /var/lib/postgresql/tamada/main/pg_wal | cut -f1"),
                     new LeakLimit(
                             "MiB of the agent's private memory",
                             300,

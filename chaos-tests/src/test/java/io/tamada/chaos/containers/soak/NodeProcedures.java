@@ -3,8 +3,8 @@ package io.tamada.chaos.containers.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -45,7 +45,8 @@ final class NodeProcedures {
         lab.useForNewMachines(deb);
         Set<SoakMachine> updated = new HashSet<>();
         while (updated.size() < lab.nodes.size()) {
-            List<SoakMachine> left = lab.nodes.stream().filter(it -> !updated.contains(it)).toList();
+            List<SoakMachine> left =
+                    lab.nodes.stream().filter(it -> !updated.contains(it)).toList();
             SoakMachine node =
                     left.stream().filter(it -> !it.isPrimary()).findFirst().orElse(left.getFirst());
             node.bare.copy(deb, "/tamada.deb");
@@ -72,7 +73,8 @@ final class NodeProcedures {
     void reinitialize() {
         SoakMachine standby =
                 lab.nodes.stream().filter(it -> !it.isPrimary()).findFirst().orElseThrow();
-        operator.run("tamada node reinit --yes --wait --member " + standby.name, standby::isPrimary);
+        operator.run(
+                "tamada node reinit --yes --wait --member " + standby.name, standby::isPrimary);
     }
 
     void addNode() {
@@ -96,7 +98,7 @@ final class NodeProcedures {
         if (operator.interrupts(machine, command + " --yes")
                 && !machine.look("systemctl is-enabled tamada").succeeded()) {
             operator.anyNode().bare.await("tamada list", "Leader +. running");
-            machine.run(command + " --yes");
+            machine.run(command + " --yes --overwrite");
         }
         lab.nodes.add(machine);
     }
@@ -132,7 +134,8 @@ final class NodeProcedures {
     void shrink() {
         SoakMachine kept = operator.anyNode();
         List<SoakMachine> leaving = lab.nodes.stream().filter(it -> it != kept).toList();
-        String command = "tamada shrink --yes --to %d --keep %s".formatted(pools ? 1 : 0, kept.name);
+        String command =
+                "tamada shrink --yes --to %d --keep %s".formatted(pools ? 1 : 0, kept.name);
         BooleanSupplier isAlone = () -> SoakOperator.json(kept, "tamada list").size() == 1;
         if (operator.interrupts(kept, command)) {
             operator.endOperations();

@@ -70,8 +70,7 @@ final class SoakApplication {
     /// Lets the probes try these machines from now on.
     void probe(List<SoakMachine> machines) {
         client.bare.write(
-                "/hosts",
-                machines.stream().map(it -> it.address).collect(Collectors.joining(" ")));
+                "/hosts", machines.stream().map(it -> it.address).collect(Collectors.joining(" ")));
         if (!client.look("systemctl is-active probes").succeeded()) {
             start("probes", "/probes", "/primary-probe.py /hosts");
         }
@@ -95,7 +94,8 @@ final class SoakApplication {
                 COMMIT_TIMEOUT,
                 () -> {
                     Await.pause(Duration.ofMillis(300));
-                    return CommitRecord.parse(lastLines()).stream().anyMatch(it -> it.sent() > asked);
+                    return CommitRecord.parse(lastLines()).stream()
+                            .anyMatch(it -> it.sent() > asked);
                 },
                 this::lastLines);
     }

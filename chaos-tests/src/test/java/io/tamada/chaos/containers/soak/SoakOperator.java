@@ -112,7 +112,8 @@ final class SoakOperator {
             SoakMachine node = unchecked.getFirst();
             var report = new DoctorReport(node.look("tamada doctor").output());
             if (!report.problems().equals(previous.problems())) {
-                lab.log.note("doctor on %s:\n%s".formatted(node, String.join("\n", report.problems())));
+                lab.log.note(
+                        "doctor on %s:\n%s".formatted(node, String.join("\n", report.problems())));
             }
             previous = report;
             if (!report.hasFailure()
@@ -122,7 +123,12 @@ final class SoakOperator {
                 continue;
             }
             assertThat(deadline.hasPassed())
-                    .as(() -> "the cluster has not recovered:\n%s\n%s".formatted(report.output(), node.look("tamada list; tamada why").output()))
+                    .as(
+                            () ->
+                                    "the cluster has not recovered:\n%s\n%s"
+                                            .formatted(
+                                                    report.output(),
+                                                    node.look("tamada list; tamada why").output()))
                     .isFalse();
             if (patience.hasPassed()) {
                 for (String advice : report.advice()) {

@@ -23,7 +23,8 @@ class SoakTest {
         int seed = Integer.getInteger("tamada.soak.seed", 1);
         Path current = BareMachine.shipped("tamada_*.deb");
         String earlier = System.getProperty("tamada.earlier");
-        Path versions = Path.of(Objects.requireNonNull(System.getenv("TAMADA_TEST_POSTGRES_VERSIONS")));
+        Path versions =
+                Path.of(Objects.requireNonNull(System.getenv("TAMADA_TEST_POSTGRES_VERSIONS")));
         Path logs = Files.createDirectories(Path.of("target/soak").toAbsolutePath());
         var log = new SoakLog(Files.createTempDirectory(logs, "seed-%d-".formatted(seed)));
         log.announce("The logs are in " + log.directory());
