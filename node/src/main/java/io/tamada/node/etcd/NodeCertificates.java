@@ -1,5 +1,6 @@
 package io.tamada.node.etcd;
 
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
@@ -288,7 +289,7 @@ public final class NodeCertificates {
             return false;
         }
         Files.createDirectories(directory, DurableFiles.PRIVATE_DIRECTORY);
-        Path work = Files.createTempDirectory(directory, "work-");
+        Path work = WorkDirectories.create(directory, "work-");
         try {
             return make(work, names, force);
         } finally {

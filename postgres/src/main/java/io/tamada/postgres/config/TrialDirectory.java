@@ -1,5 +1,6 @@
 package io.tamada.postgres.config;
 
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.CleanEnvironment;
@@ -60,7 +61,7 @@ final class TrialDirectory implements AutoCloseable {
     }
 
     static TrialDirectory below(Path above, InstanceSettings settings) throws IOException {
-        Path place = Files.createTempDirectory(above, "start-trial").toRealPath();
+        Path place = WorkDirectories.create(above, "start-trial").toRealPath();
         TrialDirectory made = new TrialDirectory(settings, place);
         try {
             made.furnish();

@@ -1,5 +1,6 @@
 package io.tamada.features.backup;
 
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.member.RepositoryOwnership;
@@ -61,7 +62,7 @@ final class NestedRepositories {
     boolean removeUnlessContinued(String location, String cluster, Instant since)
             throws IOException, InterruptedException {
         Repository nested = own.withLocation(location);
-        Path work = Files.createTempDirectory(stateDirectory, "expiry");
+        Path work = WorkDirectories.create(stateDirectory, "expiry");
         try {
             // A clone of the host has the same list of destroyed clusters.
             ownership.require(localRepository.pgBackRest());

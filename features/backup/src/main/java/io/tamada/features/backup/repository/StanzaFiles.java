@@ -1,5 +1,6 @@
 package io.tamada.features.backup.repository;
 
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public record StanzaFiles(PgBackRest pgBackRest) {
     /// Creates or replaces a file with the JSON form of the value.
     public void write(String name, Object value) throws BackupException, InterruptedException {
         try {
-            Path directory = Files.createTempDirectory(pgBackRest.workDirectory(), "push");
+            Path directory = WorkDirectories.create(pgBackRest.workDirectory(), "push");
             try {
                 Path file = Files.writeString(directory.resolve(name), ApiJson.text(value) + "\n");
                 var _ = pgBackRest.run(PgBackRest.SHORT_TIMEOUT, "archive-push", file.toString());
