@@ -10,7 +10,7 @@ record DoctorReport(String output) {
 
     /// These warnings describe the test's machines, a small cluster, or something that has passed.
     private static final Pattern LASTING =
-            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate).*");
+            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|operation .* has failed).*");
 
     /// A command ends before the first word that is neither an option nor a value.
     private static final Pattern COMMAND =

@@ -74,6 +74,7 @@ final class SoakLab implements AutoCloseable {
         var machine =
                 new SoakMachine(
                         full,
+                        network(),
                         address,
                         BareMachine.boot(
                                 full,

@@ -27,9 +27,11 @@ final class SoakMachine {
     final String name;
     final String address;
     final BareMachine bare;
+    private final String network;
     private final SoakLog log;
 
-    SoakMachine(String name, String address, BareMachine bare, SoakLog log) {
+    SoakMachine(String name, String network, String address, BareMachine bare, SoakLog log) {
+        this.network = network;
         this.name = name;
         this.address = address;
         this.bare = bare;
@@ -71,11 +73,12 @@ final class SoakMachine {
         return sql("SELECT pg_is_in_recovery()").output.strip().equals("f");
     }
 
-    /// The link goes down first, so that no peer learns that its connections are closed.
+    /// The machine leaves the network first, so that no peer learns that its connections are gone.
     void losePower() {
         String container = bare.containerName();
-        require(docker("exec", "--privileged", container, "ip", "link", "set", "eth0", "down"));
+        require(docker("network", "disconnect", network, container));
         require(docker("kill", container));
+        require(docker("network", "connect", "--ip", address, network, container));
     }
 
     void shutDown() {
