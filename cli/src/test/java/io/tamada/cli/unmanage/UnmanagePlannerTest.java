@@ -34,6 +34,7 @@ class UnmanagePlannerTest {
     private final Map<String, String> settings = new TreeMap<>();
     private final SortedMap<String, String> environment = new TreeMap<>();
     private String configDirectory = DATA;
+    private String original = "# mine\nwork_mem = 7MB\ninclude_dir = 'conf.d'\n";
     private DistributionService service =
             new DistributionService(true, "postgresql@17-shop", Path.of(ETC), List.of());
     private List<ManagedServer.AccessLine> rules = List.of(EVERYBODY);
@@ -61,9 +62,7 @@ class UnmanagePlannerTest {
         settings.forEach(
                 (name, value) -> main.append(ParameterFiles.line(name, value)).append('\n'));
         disk.put(configDirectory + "/postgresql.conf", main.toString());
-        disk.put(
-                configDirectory + "/postgresql.base.conf",
-                "# mine\nwork_mem = 7MB\ninclude_dir = 'conf.d'\n");
+        disk.put(configDirectory + "/postgresql.base.conf", original);
         disk.putIfAbsent(
                 configDirectory + "/pg_hba.conf",
                 ConfigurationFiles.HEADER
@@ -209,7 +208,7 @@ class UnmanagePlannerTest {
         String note = "postgresql.conf includes a file in /etc/tamada/";
         assertThat(UnmanagePlanner.plan(facts()).text()).doesNotContain(note);
 
-        settings.put("include", "/etc/tamada/extra.conf");
+        original += "include '/etc/tamada/extra.conf'\n";
 
         assertThat(UnmanagePlanner.plan(facts()).text()).contains(note);
     }
