@@ -178,7 +178,6 @@ final class DataProcedures {
 
     /// An upgrade that is rolled back can be repeated later.
     void upgrade(boolean rollsBack) {
-        lab.installNextPostgres();
         long started = System.nanoTime();
         operator.run("tamada upgrade run --yes --to " + SoakLab.NEXT_MAJOR, this::isUpgraded);
         operator.recover(false);

@@ -10,7 +10,7 @@ record DoctorReport(String output) {
 
     /// These warnings describe the test's machines, a small cluster, or something that has passed.
     private static final Pattern LASTING =
-            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|operation .* has failed).*");
+            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|it has failed: ).*");
 
     /// A command ends before the first word that is neither an option nor a value.
     private static final Pattern COMMAND =
@@ -25,7 +25,7 @@ record DoctorReport(String output) {
     /// Returns the failures, and the warnings that an operator can resolve.
     List<String> problems() {
         return output.lines()
-                .filter(it -> !it.startsWith("OK ") && !LASTING.matcher(it).matches())
+                .filter(it -> it.matches("(WARN|FAIL) .*") && !LASTING.matcher(it).matches())
                 .toList();
     }
 
@@ -35,7 +35,10 @@ record DoctorReport(String output) {
         for (String problem : problems()) {
             Matcher command = COMMAND.matcher(problem);
             while (command.find()) {
-                commands.add(command.group());
+                // A placeholder such as NAME cannot be typed as it is.
+                if (!problem.substring(command.end()).matches(" [A-Z]{2}.*")) {
+                    commands.add(command.group());
+                }
             }
         }
         return commands;

@@ -26,7 +26,7 @@ final class NodeProcedures {
 
     void createCluster() {
         SoakMachine first = lab.newMachine();
-        first.run("tamada setup --yes" + (pools ? " --pooling" : ""));
+        first.run("tamada setup --yes --bin-dir /usr/lib/postgresql/%d/bin%s".formatted(SoakLab.FIRST_MAJOR, pools ? " --pooling" : ""));
         lab.nodes.add(first);
         join("tamada node join-command");
         join("tamada node join-command");

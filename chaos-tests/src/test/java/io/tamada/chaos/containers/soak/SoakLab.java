@@ -11,8 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// The machines of a run. They share `/mnt/backup` and a network that leads nowhere else.
 final class SoakLab implements AutoCloseable {
 
-    /// The major version to which the cluster is upgraded. It starts with that of Debian.
-    static final int NEXT_MAJOR = 18;
+    /// The cluster begins with this version of PostgreSQL, and is upgraded to that of Debian. The
+    /// reverse could fail, because a minor release can reject the catalogs of a more recent one.
+    static final int FIRST_MAJOR = 15;
+
+    static final int NEXT_MAJOR = 17;
 
     static final String INSTALL =
             "export DEBIAN_FRONTEND=noninteractive; dpkg --configure -a;"
@@ -33,18 +36,17 @@ final class SoakLab implements AutoCloseable {
     private final List<SoakMachine> all = new ArrayList<>();
     private final String name;
     private final String subnet;
-    private final Path nextPostgres;
+    private final Path firstPostgres;
     private Path deb;
-    private boolean hasNextPostgres;
     private int booted;
 
     /// @param number keeps simultaneous runs apart.
-    /// @param nextPostgres an installation of [#NEXT_MAJOR] on this machine.
-    SoakLab(int number, Path deb, Path nextPostgres, SoakLog log) {
+    /// @param firstPostgres an installation of [#FIRST_MAJOR] on this machine.
+    SoakLab(int number, Path deb, Path firstPostgres, SoakLog log) {
         this.name = "soak" + number;
         this.subnet = "10.213.%d.".formatted(100 + number);
         this.deb = deb;
-        this.nextPostgres = nextPostgres;
+        this.firstPostgres = firstPostgres;
         this.log = log;
         removeNetwork();
         onHost("docker network create --internal --subnet %s0/24 %s".formatted(subnet, network()));
@@ -62,9 +64,7 @@ final class SoakLab implements AutoCloseable {
         SoakMachine machine = boot("n" + booted, client.bare);
         machine.bare.copy(deb, "/tamada.deb");
         machine.run(INSTALL + " && systemctl disable --now haproxy pgbouncer");
-        if (hasNextPostgres) {
-            installNextPostgres(machine);
-        }
+        machine.run("ln -s %s /usr/lib/postgresql/%d".formatted(firstPostgres, FIRST_MAJOR));
         return machine;
     }
 
@@ -84,7 +84,7 @@ final class SoakLab implements AutoCloseable {
                                 "--network=" + network(),
                                 "--ip=" + address,
                                 "--memory=3g",
-                                "--volume=%1$s:%1$s:ro".formatted(nextPostgres)),
+                                "--volume=%1$s:%1$s:ro".formatted(firstPostgres)),
                         log);
         all.add(machine);
         return machine;
@@ -93,15 +93,6 @@ final class SoakLab implements AutoCloseable {
     /// Makes this the package of all machines that are booted later.
     void useForNewMachines(Path newer) {
         deb = newer;
-    }
-
-    void installNextPostgres() {
-        hasNextPostgres = true;
-        nodes.forEach(this::installNextPostgres);
-    }
-
-    private void installNextPostgres(SoakMachine machine) {
-        machine.run("ln -sfn %s /usr/lib/postgresql/%d".formatted(nextPostgres, NEXT_MAJOR));
     }
 
     void discard(SoakMachine machine) {

@@ -33,7 +33,7 @@ class SoakTest {
                 new SoakLab(
                         Math.floorMod(seed, 100),
                         earlier == null ? current : Path.of(earlier),
-                        versions.resolve(Integer.toString(SoakLab.NEXT_MAJOR)).toRealPath(),
+                        versions.resolve(Integer.toString(SoakLab.FIRST_MAJOR)).toRealPath(),
                         log)) {
             try {
                 var run = new SoakRun(lab, seed);
