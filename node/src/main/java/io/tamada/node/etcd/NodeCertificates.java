@@ -1,7 +1,7 @@
 package io.tamada.node.etcd;
 
-import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.tls.PemFiles;
 import io.tamada.platform.tls.TlsFileException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.tamada.postgres.config;
 
-import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.CleanEnvironment;
 import io.tamada.postgres.settings.InstanceSettings;

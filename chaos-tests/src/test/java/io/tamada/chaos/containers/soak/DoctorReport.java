@@ -6,9 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The output of `tamada doctor`, as an operator reads it.
-record DoctorReport(String output) {
+///
+/// @param isAlone whether the cluster is a single server, which cannot fail over.
+record DoctorReport(String output, boolean isAlone) {
 
-    /// These warnings describe the test's machines, a small cluster, or something that has passed.
+    /// These warnings describe the test's machines, or something that has passed.
     private static final Pattern LASTING =
             Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|it has failed: ).*");
 
@@ -26,6 +28,7 @@ record DoctorReport(String output) {
     List<String> problems() {
         return output.lines()
                 .filter(it -> it.matches("(WARN|FAIL) .*") && !LASTING.matcher(it).matches())
+                .filter(it -> !(isAlone && it.matches("WARN +(votes|successor): .*")))
                 .toList();
     }
 

@@ -15,7 +15,7 @@ class DoctorReportTest {
                         FAIL  etcd: does not answer; remove it with tamada node remove NAME
                         WARN  node n1: if it is permanently lost, run: tamada node remove n1
                         WARN  ttl: run tamada config edit -s ttl=5 to restore it.
-                        """);
+                        """, false);
 
         assertThat(report.hasFailure()).isTrue();
         assertThat(report.advice())
@@ -24,6 +24,6 @@ class DoctorReportTest {
 
     @Test
     void aReportWithoutChecksIsAFailure() {
-        assertThat(new DoctorReport("sh: tamada: not found\n").hasFailure()).isTrue();
+        assertThat(new DoctorReport("sh: tamada: not found\n", false).hasFailure()).isTrue();
     }
 }

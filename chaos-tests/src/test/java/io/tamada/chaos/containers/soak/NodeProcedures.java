@@ -149,7 +149,7 @@ final class NodeProcedures {
     }
 
     void grow() {
-        operator.anyNode().run("tamada expand ha --synchronous quorum --yes --no-wait");
+        operator.anyNode().run("tamada expand ha --synchronous quorum --yes --no-wait --names " + lab.nextTwoNames());
         while (lab.nodes.size() < 3) {
             operator.anyNode().bare.await("tamada expand join-command", "tamada setup");
             join("tamada expand join-command");

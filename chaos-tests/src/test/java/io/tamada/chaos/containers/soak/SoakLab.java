@@ -68,6 +68,11 @@ final class SoakLab implements AutoCloseable {
         return machine;
     }
 
+    /// Returns the names of the two machines that are booted next.
+    String nextTwoNames() {
+        return "%1$s-n%2$d,%1$s-n%3$d".formatted(name, booted, booted + 1);
+    }
+
     private SoakMachine boot(String host, @Nullable BareMachine sharesWith) {
         String address = subnet + (2 + booted++);
         String full = name + "-" + host;

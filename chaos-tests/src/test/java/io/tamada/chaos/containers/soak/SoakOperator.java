@@ -107,10 +107,10 @@ final class SoakOperator {
         Deadline patience = Deadline.after(PATIENCE);
         Set<String> followed = new HashSet<>();
         List<SoakMachine> unchecked = new ArrayList<>(lab.nodes);
-        DoctorReport previous = new DoctorReport("");
+        DoctorReport previous = new DoctorReport("", false);
         while (!unchecked.isEmpty()) {
             SoakMachine node = unchecked.getFirst();
-            var report = new DoctorReport(node.look("tamada doctor").output());
+            var report = new DoctorReport(node.look("tamada doctor").output(), lab.nodes.size() == 1);
             if (!report.problems().equals(previous.problems())) {
                 lab.log.note(
                         "doctor on %s:\n%s".formatted(node, String.join("\n", report.problems())));

@@ -1,6 +1,5 @@
 package io.tamada.features.backup;
 
-import io.tamada.platform.files.WorkDirectories;
 import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.RepositoryConfig;
 import io.tamada.features.backup.member.RepositoryOwnership;
@@ -14,6 +13,7 @@ import io.tamada.features.backup.repository.StanzaInfo;
 import io.tamada.features.backup.settings.BackupSettings;
 import io.tamada.features.backup.shared.SharedRepository.SetupInvocation;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.files.WorkDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

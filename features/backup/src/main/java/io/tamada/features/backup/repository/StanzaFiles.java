@@ -1,7 +1,7 @@
 package io.tamada.features.backup.repository;
 
-import io.tamada.platform.files.WorkDirectories;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.files.WorkDirectories;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.file.Files;
