@@ -78,8 +78,7 @@ class DedicatedClusterTest {
             nodes.tamada(1, "cluster create shop");
             awaitBackupSetups(1);
 
-            s3.close();
-            s3.start("another-secret-key");
+            s3.restart("another-secret-key");
             nodes.run("TAMADA_BACKUP_S3_SECRET=another-secret-key " + setup);
 
             awaitBackupSetups(2);

@@ -102,6 +102,12 @@ public final class TestS3 implements AutoCloseable {
                 "--s3-endpoint=localhost:" + port, "--s3-ca-file=" + directory.resolve("cert.pem"));
     }
 
+    /// Restarts the server with another secret key.
+    public void restart(String secret) throws IOException {
+        close();
+        start(secret);
+    }
+
     @Override
     public void close() {
         process().kill();

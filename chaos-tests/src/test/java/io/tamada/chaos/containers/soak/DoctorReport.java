@@ -12,7 +12,8 @@ record DoctorReport(String output, boolean isAlone) {
 
     /// These warnings describe the test's machines, or something that has passed.
     private static final Pattern LASTING =
-            Pattern.compile("WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|it has failed: ).*");
+            Pattern.compile(
+                    "WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|it has failed: ).*");
 
     /// A command ends before the first word that is neither an option nor a value.
     private static final Pattern COMMAND =

@@ -15,7 +15,8 @@ class DoctorReportTest {
                         FAIL  etcd: does not answer; remove it with tamada node remove NAME
                         WARN  node n1: if it is permanently lost, run: tamada node remove n1
                         WARN  ttl: run tamada config edit -s ttl=5 to restore it.
-                        """, false);
+                        """,
+                        false);
 
         assertThat(report.hasFailure()).isTrue();
         assertThat(report.advice())

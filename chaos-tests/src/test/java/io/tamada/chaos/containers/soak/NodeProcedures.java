@@ -26,7 +26,9 @@ final class NodeProcedures {
 
     void createCluster() {
         SoakMachine first = lab.newMachine();
-        first.run("tamada setup --yes --bin-dir /usr/lib/postgresql/%d/bin%s".formatted(SoakLab.FIRST_MAJOR, pools ? " --pooling" : ""));
+        first.run(
+                "tamada setup --yes --bin-dir /usr/lib/postgresql/%d/bin%s"
+                        .formatted(SoakLab.FIRST_MAJOR, pools ? " --pooling" : ""));
         lab.nodes.add(first);
         join("tamada node join-command");
         join("tamada node join-command");
@@ -149,7 +151,10 @@ final class NodeProcedures {
     }
 
     void grow() {
-        operator.anyNode().run("tamada expand ha --synchronous quorum --yes --no-wait --names " + lab.nextTwoNames());
+        operator.anyNode()
+                .run(
+                        "tamada expand ha --synchronous quorum --yes --no-wait --names "
+                                + lab.nextTwoNames());
         while (lab.nodes.size() < 3) {
             operator.anyNode().bare.await("tamada expand join-command", "tamada setup");
             join("tamada expand join-command");

@@ -110,7 +110,8 @@ final class SoakOperator {
         DoctorReport previous = new DoctorReport("", false);
         while (!unchecked.isEmpty()) {
             SoakMachine node = unchecked.getFirst();
-            var report = new DoctorReport(node.look("tamada doctor").output(), lab.nodes.size() == 1);
+            var report =
+                    new DoctorReport(node.look("tamada doctor").output(), lab.nodes.size() == 1);
             if (!report.problems().equals(previous.problems())) {
                 lab.log.note(
                         "doctor on %s:\n%s".formatted(node, String.join("\n", report.problems())));
