@@ -1,5 +1,6 @@
 package io.tamada.dcs;
 
+import java.util.ArrayList;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
@@ -61,6 +62,13 @@ final class ConfigWriter {
             return config == null ? "{}" : config.value().text();
         }
 
+        /// Returns whether these keys are the result of the transaction with this history.
+        boolean hasHistory(ConfigHistory written) {
+            return stored != null
+                    && stored.value().equals(written.encode())
+                    && written.covers(before());
+        }
+
         /// The known history, up to the configuration that is there now.
         ConfigHistory caughtUp(Instant at) {
             ConfigHistory known = history == null ? ConfigHistory.from(before()) : history;
@@ -86,13 +94,18 @@ final class ConfigWriter {
     WriteResult write(
             String json, @Nullable Long seenRevision, Author author, Txn extra, Duration timeout) {
         TimeBudget budget = TimeBudget.of(clock, timeout);
+        List<ConfigHistory> unanswered = new ArrayList<>();
+        WriteResult.Unknown unknown = null;
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             StoredKeys seen = read(budget.left());
             if (seen == null) {
-                return new WriteResult.Unknown("etcd is unreachable");
+                return unknown == null ? new WriteResult.Unknown("etcd is unreachable") : unknown;
+            }
+            if (unanswered.stream().anyMatch(seen::hasHistory)) {
+                return new WriteResult.Done();
             }
             if (seenRevision != null && seen.configRevision() != seenRevision) {
-                return changed();
+                return unknown == null ? changed() : unknown;
             }
             ConfigHistory next =
                     seen.caughtUp(Instant.ofEpochMilli(author.atEpochMillis()))
@@ -106,12 +119,18 @@ final class ConfigWriter {
                 case KvResult.NotApplied<TxnResult>(_, String reason) -> {
                     return new WriteResult.Unknown(reason);
                 }
+                // An etcd member stops when its vote moves, for example after a switchover. The
+                // conditions of the transaction let at most one of its copies take effect.
                 case KvResult.Unknown<TxnResult>(String reason) -> {
-                    return new WriteResult.Unknown(reason);
+                    unknown = new WriteResult.Unknown(reason);
+                    if (budget.deadline().hasPassed()) {
+                        return unknown;
+                    }
+                    unanswered.add(next);
                 }
             }
         }
-        return alone(json, seenRevision, extra, budget.left());
+        return unknown == null ? alone(json, seenRevision, extra, budget.left()) : unknown;
     }
 
     /// Ends a pause that has expired, or removes the remaining fields of an ended pause.

@@ -1,5 +1,7 @@
 package io.tamada.dcs.contract;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.core.cluster.ClusterConfig;
@@ -188,6 +190,26 @@ public abstract class ClusterStoreContract {
                 .containsExactly("alice@ops1 ttl null 30", "alice@ops1 ttl 30 20");
         assertThat(raw("config").orElseThrow().value().text()).isEqualTo("{\"ttl\":20}");
         assertThat(view(a).config()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOSE_ANSWER", "LOSE_REQUEST", "DELAY_REQUEST"})
+    void aChangeOfTheConfigurationWithoutAResponseTakesEffectOnce(FaultyKv.Fault fault) {
+        FaultyKv kv = new FaultyKv(etcd());
+        PatroniControlStore beside = new PatroniControlStore(kv, "service", scope);
+        Author alice = new Author("alice@ops1", "PATCH /config", 0);
+        done(beside.putConfig("{\"ttl\":30}", alice, IN_TIME));
+        long revision = raw("config").orElseThrow().modRevision();
+
+        kv.nextTxn(fault);
+        done(beside.replaceConfig("{\"ttl\":20}", revision, alice, IN_TIME));
+
+        if (fault == FaultyKv.Fault.DELAY_REQUEST) {
+            assertThat(kv.deliverLateTxn()).isFalse();
+        }
+        assertThat(raw("config").orElseThrow().value().text()).isEqualTo("{\"ttl\":20}");
+        assertThat(changes(beside))
+                .containsExactly("alice@ops1 ttl null 30", "alice@ops1 ttl 30 20");
     }
 
     @Test
