@@ -93,7 +93,12 @@ final class VersionCommand extends DcsCommand {
         var view =
                 DcsOptions.read(settings, arguments.isEmpty() ? null : arguments.getFirst()).view();
         List<String> wanted = memberOption.selected(arguments, view);
-        for (Member member : RoleChoice.ANY.among(view)) {
+        List<Member> nodes = new ArrayList<>(RoleChoice.ANY.among(view));
+        // Patroni's tools do not show witnesses.
+        if (!isPatronictl) {
+            nodes.addAll(view.witnesses());
+        }
+        for (Member member : nodes) {
             if (wanted.isEmpty() || wanted.contains(member.name().value())) {
                 String versions = reportedVersion(api.get(member, "/patroni"));
                 members.put(member.name().value(), versions);

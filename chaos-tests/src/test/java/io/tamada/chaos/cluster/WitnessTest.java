@@ -67,6 +67,8 @@ class WitnessTest {
         long agent = nodes.agentPid(3);
         nodes.tamada(3, "node restart-agent");
         assertThat(nodes.agentPid(3)).isNotEqualTo(agent);
+        assertThat(nodes.tamada(1, "version --all")).containsPattern("\ndb3: .*\\(Tamada \\d");
+        assertThat(nodes.tamada(3, "backup status")).isEqualTo(nodes.tamada(1, "backup status"));
         nodes.operate(1, "rotate secret", TIMEOUT);
         assertThat(nodes.tamada(3, "rotate show secret"))
                 .isEqualTo(nodes.tamada(1, "rotate show secret"));
