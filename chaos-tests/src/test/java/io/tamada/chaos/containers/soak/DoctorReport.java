@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 /// @param isAlone whether the cluster is a single server, which cannot fail over.
 record DoctorReport(String output, boolean isAlone) {
 
-    /// These warnings describe the test's machines, or something that has passed.
-    private static final Pattern LASTING =
+    /// These warnings describe the test's machines, or something that has passed. [SoakRun]
+    /// checks the failed operations.
+    private static final Pattern NEEDS_NO_ACTION =
             Pattern.compile(
                     "WARN .*(a linearizable read took|MiB free|at the present rate|etcd has changed its leader|it has failed: ).*");
 
@@ -28,7 +29,7 @@ record DoctorReport(String output, boolean isAlone) {
     /// Returns the failures, and the warnings that an operator can resolve.
     List<String> problems() {
         return output.lines()
-                .filter(it -> it.matches("(WARN|FAIL) .*") && !LASTING.matcher(it).matches())
+                .filter(it -> it.matches("(WARN|FAIL) .*") && !NEEDS_NO_ACTION.matcher(it).matches())
                 .filter(it -> !(isAlone && it.matches("WARN +(votes|successor): .*")))
                 .toList();
     }

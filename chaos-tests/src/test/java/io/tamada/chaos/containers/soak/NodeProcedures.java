@@ -121,10 +121,8 @@ final class NodeProcedures {
     }
 
     /// The advice of `tamada doctor` has to remove the lost node.
-    void replaceNode() {
-        SoakMachine lost = operator.anyNode();
-        lab.log.announce("  %s is lost for good".formatted(lost));
-        lab.discard(lost);
+    void replaceNode(SoakFaults faults) {
+        faults.destroy(operator.anyNode());
         application.awaitCommit();
         // A second failure would exceed what the cluster tolerates.
         operator.beginStep(operator.random(), 0);

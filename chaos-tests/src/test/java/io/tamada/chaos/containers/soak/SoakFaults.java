@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Reboots machines and cuts their power. Every machine returns with its disk.
+/// Reboots machines and cuts their power. A machine returns with its disk unless it is destroyed.
 final class SoakFaults {
 
     private final SoakLab lab;
     private final SoakApplication application;
+    private int injected;
 
     SoakFaults(SoakLab lab, SoakApplication application) {
         this.lab = lab;
@@ -33,7 +34,20 @@ final class SoakFaults {
         restart(random, stop(random, List.of(desk)));
     }
 
+    /// The machine never returns.
+    void destroy(SoakMachine machine) {
+        injected++;
+        lab.log.announce("  %s is lost for good".formatted(machine));
+        lab.discard(machine);
+    }
+
+    /// Returns the number of faults so far.
+    int injected() {
+        return injected;
+    }
+
     private List<SoakMachine> stop(RandomGenerator random, List<SoakMachine> further) {
+        injected++;
         int kind = random.nextInt(10);
         if (kind == 0) {
             lab.log.announce("  all nodes lose power");

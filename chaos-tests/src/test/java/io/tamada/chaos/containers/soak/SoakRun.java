@@ -1,5 +1,9 @@
 package io.tamada.chaos.containers.soak;
 
+import java.util.Set;
+import java.util.HashSet;
+import com.fasterxml.jackson.databind.JsonNode;
+import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.platform.runtime.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +49,7 @@ final class SoakRun {
     private final NodeProcedures nodes;
     private final DataProcedures data;
     private final LeakCheck leaks;
+    private final Set<String> failedOperations = new HashSet<>();
     private final List<SoakStep> deck = new ArrayList<>();
     private final Map<SoakStep, Integer> done = new EnumMap<>(SoakStep.class);
 
@@ -85,6 +90,7 @@ final class SoakRun {
 
     private void perform(String name, Runnable procedure) {
         lab.log.announce("%s with %s".formatted(name, lab.nodes));
+        int earlierFaults = faults.injected();
         RandomGenerator ofStep = random.split();
         operator.beginStep(ofStep, FAULTS_PER_COMMAND);
         procedure.run();
@@ -93,8 +99,22 @@ final class SoakRun {
             faults.betweenSteps(ofStep);
             operator.recover(true);
         }
+        checkOperations(faults.injected() > earlierFaults);
         application.assertInvariants();
         leaks.assertNothingLeaks();
+    }
+
+    /// An operation may fail only in a step in which a machine has failed.
+    private void checkOperations(boolean hadFault) {
+        for (JsonNode operation : operator.operations()) {
+            if (operation.path("state").asText().equals("failed")
+                    && failedOperations.add(operation.path("id").asText())) {
+                lab.log.announce(
+                        "  %s has failed: %s"
+                                .formatted(operation.path("kind"), operation.path("result")));
+                assertThat(hadFault).as("a fault that explains %s", operation).isTrue();
+            }
+        }
     }
 
     /// The steps are drawn like cards, so that a run has every kind before it repeats many.
@@ -133,7 +153,7 @@ final class SoakRun {
             case REINITIALIZE -> nodes::reinitialize;
             case ADD_NODE -> nodes::addNode;
             case REMOVE_NODE -> nodes::removeNode;
-            case REPLACE_NODE -> nodes::replaceNode;
+            case REPLACE_NODE -> () -> nodes.replaceNode(faults);
             case SHRINK -> nodes::shrink;
             case GROW -> nodes::grow;
             case BACKUP -> data::backUp;
