@@ -158,7 +158,7 @@ final class NodeProcedures {
             join("tamada expand join-command");
         }
         reconnect();
-        assertThat(operator.anyNode().run("tamada expand")).containsIgnoringCase("stage 3");
+        assertThat(operator.anyNode().run("tamada expand")).containsPattern("Stage: +3,");
     }
 
     /// The URL names the nodes, so the application needs a new one.
