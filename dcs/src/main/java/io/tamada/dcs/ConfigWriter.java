@@ -1,6 +1,5 @@
 package io.tamada.dcs;
 
-import java.util.ArrayList;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
@@ -21,6 +20,7 @@ import io.tamada.dcs.kv.Txn.Compare;
 import io.tamada.dcs.kv.Txn.Op;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
