@@ -102,8 +102,7 @@ class DedicatedClusterTest {
         nodes.tamada(1, "cluster create alone --nodes 1");
         int leaving = Files.exists(nodes.clusters(1).resolve("alone/PG_VERSION")) ? 1 : 2;
 
-        assertThat(nodes.tamada(leaving, "node remove"))
-                .contains("the only copy of their data: alone.");
+        nodes.assertRefused(leaving, "node remove", 1, "the only copy of their data: alone.");
 
         assertThat(nodes.tamada(3 - leaving, "node list --cluster shop"))
                 .doesNotContain("db" + leaving);
@@ -111,6 +110,10 @@ class DedicatedClusterTest {
         assertThat(nodes.clusters(leaving).resolve("shop/PG_VERSION")).exists();
         assertThat(nodes.clusters(leaving).resolve("shop/postmaster.pid")).doesNotExist();
         assertThat(nodes.tamada(leaving, "list alone")).contains("Leader");
+
+        nodes.tamada(leaving, "cluster destroy alone --confirm alone --no-backup");
+        nodes.tamada(leaving, "node remove");
+        assertThat(nodes.tamada(3 - leaving, "node list")).doesNotContain("db" + leaving);
     }
 
     @Test

@@ -14,20 +14,28 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Removes the nodes of dedicated clusters from a machine that has left their host cluster.
+/// Removes the nodes of dedicated clusters from a machine that leaves their host cluster.
 ///
 /// @param hostFile the configuration file of the host cluster's node; null if there is none.
 /// @param clusters the dedicated clusters that have a node on this machine.
-record DedicatedDeparture(@Nullable Path hostFile, List<String> clusters) {
+/// @param stopsWithHost whether one of these nodes has no systemd unit. It is then a descendant of
+///     the host's node, and stops with it.
+record DedicatedDeparture(@Nullable Path hostFile, List<String> clusters, boolean stopsWithHost) {
 
     static DedicatedDeparture of(DcsOptions store, @Nullable AgentSettings agent)
             throws IOException {
         Path file = store.place();
+        if (file == null || agent == null) {
+            return new DedicatedDeparture(file, List.of(), /* stopsWithHost= */ false);
+        }
+        Path data = agent.postgresql().dataDirectory();
+        List<String> clusters = DedicatedFiles.namesOn(file, data);
         return new DedicatedDeparture(
                 file,
-                file == null || agent == null
-                        ? List.of()
-                        : DedicatedFiles.namesOn(file, agent.postgresql().dataDirectory()));
+                clusters,
+                clusters.stream()
+                        .map(name -> new DedicatedFiles(file, data, name))
+                        .anyMatch(files -> files.backgroundConfig().equals(files.config())));
     }
 
     /// Returns the words that follow "the cluster" in the prompt.

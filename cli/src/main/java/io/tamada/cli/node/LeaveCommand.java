@@ -44,7 +44,7 @@ public final class LeaveCommand extends DcsCommand {
 
     /// Asks the operator for confirmation, after the checks have passed.
     interface RemovalPrompt {
-        void confirm(String node) throws DcsOptions.CommandException;
+        void confirm(String node) throws DcsOptions.CommandException, IOException;
     }
 
     @Override
@@ -64,18 +64,39 @@ public final class LeaveCommand extends DcsCommand {
         }
     }
 
-    /// The host's node leaves first, so that a refusal changes nothing.
+    /// The host's node leaves first where possible, so that its refusal changes nothing.
     private void removeLocalNodes(DcsOptions store)
             throws DcsOptions.CommandException, IOException, InterruptedException {
         AgentSettings agent = store.localAgent();
         DedicatedDeparture dedicated = DedicatedDeparture.of(store, agent);
-        new LocalDeparture(agent, this::printLine).run(node -> confirm(node, dedicated.inPrompt()));
+        var host = new LocalDeparture(agent, this::printLine);
+        if (dedicated.stopsWithHost()) {
+            host.run(
+                    node -> {
+                        confirm(node, dedicated.inPrompt());
+                        removeBeforeHost(dedicated);
+                    });
+            return;
+        }
+        host.run(node -> confirm(node, dedicated.inPrompt()));
         List<String> staying = dedicated.run(this::printLine);
         if (!staying.isEmpty()) {
             warn(
                     "This machine still has a node of these dedicated clusters, and may have the only copy of their data: %s. Keep it running until you have moved the data, or have corrected the error and repeated this command."
                             .formatted(String.join(", ", staying)));
         }
+    }
+
+    private void removeBeforeHost(DedicatedDeparture dedicated)
+            throws DcsOptions.CommandException, IOException {
+        List<String> staying = dedicated.run(this::printLine);
+        if (!staying.isEmpty()) {
+            throw new DcsOptions.CommandException(
+                    1,
+                    "this node stays in the host cluster, because its nodes of these dedicated clusters would stop with it, and may have the only copy of their data: %s. Move the data and destroy these clusters, or correct the error above. Then repeat this command."
+                            .formatted(String.join(", ", staying)));
+        }
+        printLine("Host cluster:");
     }
 
     private void confirm(String node, String otherClusters) throws DcsOptions.CommandException {

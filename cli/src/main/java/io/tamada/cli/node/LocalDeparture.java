@@ -38,8 +38,8 @@ record LocalDeparture(@Nullable AgentSettings agent, Consumer<String> out) {
             out.accept("This node has already left the cluster. " + rejoin);
             return;
         }
-        prompt.confirm("this node");
         String unit = unit();
+        prompt.confirm("this node");
         request.submit(/* forced= */ false);
         out.accept("Asking this node to leave the cluster.");
         OperatorRequest.OperatorResponse answer = request.awaitResponse(RESPONSE_TIMEOUT);

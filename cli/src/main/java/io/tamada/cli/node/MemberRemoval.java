@@ -23,6 +23,7 @@ import io.tamada.dcs.EtcdDepartures;
 import io.tamada.dcs.grpc.EtcdConnection;
 import io.tamada.platform.dependency.Dependencies;
 import io.tamada.platform.runtime.Deadline;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,7 +54,7 @@ final class MemberRemoval {
         this.out = out;
     }
 
-    void run(String typed, LeaveCommand.RemovalPrompt prompt) throws CommandException {
+    void run(String typed, LeaveCommand.RemovalPrompt prompt) throws CommandException, IOException {
         ClusterView view = view();
         try (EtcdConnection etcd =
                 EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()))) {
