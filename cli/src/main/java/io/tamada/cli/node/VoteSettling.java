@@ -60,6 +60,13 @@ public record VoteSettling(DcsSettings settings, Consumer<String> out) {
         try (EtcdConnection connection =
                 EtcdConnection.openForCommand(SettingsMapping.etcd(settings.etcd3()))) {
             EtcdMembership etcd = EtcdMembershipReader.read(connection, settings);
+            // A member that has just been added or restarted can miss one probe.
+            if (!onlyTwoNodes
+                    && etcd != null
+                    && !etcd.unreachableNodes().isEmpty()
+                    && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
+                etcd = EtcdMembershipReader.read(connection, settings);
+            }
             if (etcd == null
                     || etcd.nodes().isEmpty()
                     || (onlyTwoNodes && etcd.candidates() != 2)
