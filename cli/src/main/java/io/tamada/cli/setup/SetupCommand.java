@@ -127,7 +127,7 @@ public final class SetupCommand extends OperatorCommand {
             new FromPatroni(this::printLine, this::warn).run(patroni, service, overwrites || force);
             return;
         }
-        refuseToReplace(service.file());
+        refuseToReplace(service);
         ProgressList progress = new ProgressList(this::print);
         Consumer<String> warnings =
                 text -> {
@@ -190,7 +190,8 @@ public final class SetupCommand extends OperatorCommand {
         }
     }
 
-    private void refuseToReplace(Path file) throws CommandException {
+    private void refuseToReplace(NodeService service) throws CommandException {
+        Path file = service.file();
         if (!overwrites && !force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             Path other =
                     file.resolveSibling(
@@ -198,8 +199,9 @@ public final class SetupCommand extends OperatorCommand {
             throw CommandException.invalid(
                     "--output",
                     "that " + file + " already exists",
-                    "a new file. For a second cluster on this machine, use --output %s. With --overwrite, the existing file is replaced, and its secret and passwords are lost"
+                    "a new file. If an interrupted setup has written this file, start its node by: %s. For a second cluster on this machine, use --output %s. With --overwrite, the existing file is replaced, and its secret and passwords are lost"
                             .formatted(
+                                    service.start(),
                                     ShellWord.of(
                                             other.equals(file)
                                                     ? file.resolveSibling("NAME.yml")
