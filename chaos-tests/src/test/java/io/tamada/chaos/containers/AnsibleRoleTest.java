@@ -2,14 +2,10 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.SimpleFileServer;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,22 +73,15 @@ class AnsibleRoleTest {
     private final List<String> outputs = new ArrayList<>();
 
     private Path work;
-    private HttpServer server;
+    private BridgeWebServer server;
     private BareMachine control;
     private String url = "";
 
     @BeforeEach
     void publishTheEarlierRelease(@TempDir Path directory) throws IOException {
         work = directory;
-        String bridge =
-                shell("docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' bridge");
-        server =
-                SimpleFileServer.createFileServer(
-                        new InetSocketAddress(InetAddress.getByName(bridge), 0),
-                        Files.createDirectory(work.resolve("www")),
-                        SimpleFileServer.OutputLevel.NONE);
-        server.start();
-        url = "http://" + bridge + ":" + server.getAddress().getPort();
+        server = new BridgeWebServer(Files.createDirectory(work.resolve("www")));
+        url = server.url();
         shell(PUBLISH_EARLIER);
 
         String suite = System.getProperty("tamada.suite", "trixie");
@@ -106,7 +95,7 @@ class AnsibleRoleTest {
     void stop() {
         hosts.values().forEach(BareMachine::close);
         control.close();
-        server.stop(0);
+        server.close();
         shell("gpgconf --kill gpg-agent");
     }
 

@@ -3,14 +3,10 @@ package io.tamada.chaos.containers;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.SimpleFileServer;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Launched;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,22 +35,15 @@ class PublishedReleaseTest {
     private static final String WHICH_COMMAND = "readlink -f /usr/bin/tamada";
 
     private Path work;
-    private HttpServer server;
+    private BridgeWebServer server;
     private String url = "";
     private String version = "";
 
     @BeforeAll
     void publish(@TempDir Path directory) throws IOException {
         work = directory;
-        String bridge =
-                shell("docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' bridge");
-        server =
-                SimpleFileServer.createFileServer(
-                        new InetSocketAddress(InetAddress.getByName(bridge), 0),
-                        Files.createDirectory(work.resolve("www")),
-                        SimpleFileServer.OutputLevel.NONE);
-        server.start();
-        url = "http://" + bridge + ":" + server.getAddress().getPort();
+        server = new BridgeWebServer(Files.createDirectory(work.resolve("www")));
+        url = server.url();
         version = shell("sed -n 's/^version: //p' \"$checkout/charts/tamada/Chart.yaml\"");
         shell(SmallCheckout.script(work.resolve("small")));
         shell(
@@ -72,7 +61,7 @@ class PublishedReleaseTest {
     @AfterAll
     void stop() {
         shell("gpgconf --kill gpg-agent");
-        server.stop(0);
+        server.close();
     }
 
     @Test
