@@ -2,6 +2,7 @@ package io.tamada.node;
 
 import io.tamada.config.AgentSettings;
 import io.tamada.core.loop.MembershipStatusHolder;
+import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.MembershipStatus;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.net.HostPort;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,16 +109,29 @@ final class ConfigurationWriter {
             return;
         }
         boolean elsewhere = !address.host().equals(written);
-        Set<HostPort> members = new HashSet<>(hosts(status.clientUrls()));
+        List<String> urls = withLearners(status);
+        Set<HostPort> members = new HashSet<>(hosts(urls));
         boolean others = !members.isEmpty() && !members.equals(named);
         if (elsewhere) {
             LOG.info("the address of this node has changed to {} from {}", address.host(), written);
         }
         if (elsewhere || others) {
-            AgentSettings _ = write(address, status.clientUrls());
+            AgentSettings _ = write(address, urls);
         }
         if (elsewhere) {
             reload.run();
         }
+    }
+
+    /// The loop lists a new learner among its endpoints only one cycle after it has seen it. A
+    /// command needs it at once, because a switchover of two nodes moves the only vote to it.
+    static List<String> withLearners(MembershipStatus status) {
+        Stream<String> learners =
+                status.members().stream()
+                        .filter(EtcdMember::learner)
+                        .flatMap(member -> member.clientUrls().stream());
+        return status.clientUrls().isEmpty()
+                ? List.of()
+                : Stream.concat(status.clientUrls().stream(), learners).distinct().toList();
     }
 }
