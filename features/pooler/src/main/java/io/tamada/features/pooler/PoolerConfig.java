@@ -173,14 +173,20 @@ record PoolerConfig(
         }
         warnings.addAll(release.limitations(settings.mode()));
         long perPool = (long) settings.poolSize() + settings.reserve();
-        long wanted = members * Math.min(Math.max(1, poolsInUse) * perPool, settings.maxClients());
+        long pools = Math.max(1, poolsInUse);
+        long wanted = members * Math.min(pools * perPool, settings.maxClients());
         int available = server.slots().growthLimit();
         if (wanted > available) {
+            long fittingSize = available / (Math.max(1, members) * pools) - settings.reserve();
+            String alternative =
+                    fittingSize < 1
+                            ? ""
+                            : ", or run tamada config pooling --pool-size " + fittingSize;
             warnings.add(
                     ("the pools in use can need more than the %d connections that max_connections leaves to the poolers"
                                     + " (up to %d for each user and database on each of %d nodes), and clients then wait:"
-                                    + " raise max_connections, or lower default_pool_size")
-                            .formatted(available, perPool, members));
+                                    + " raise max_connections%s")
+                            .formatted(available, perPool, members, alternative));
         }
         return warnings;
     }

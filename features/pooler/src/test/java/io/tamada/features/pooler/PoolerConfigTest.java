@@ -132,7 +132,11 @@ class PoolerConfigTest {
         assertThat(resetting(124).warnings(3, 2))
                 .singleElement()
                 .asString()
-                .contains("max_connections");
+                .endsWith("raise max_connections, or run tamada config pooling --pool-size 9");
+        assertThat(resetting(124).warnings(3, 5))
+                .singleElement()
+                .asString()
+                .endsWith("raise max_connections");
     }
 
     @Test
