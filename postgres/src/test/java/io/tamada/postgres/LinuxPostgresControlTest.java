@@ -217,6 +217,12 @@ class LinuxPostgresControlTest {
         assertThat(ctl.waitFor()).isZero();
 
         try (TestInstance second = first.successor(UnaryOperator.identity())) {
+            assertThat(second.control.observe().process())
+                    .matches(
+                            it ->
+                                    it instanceof ServerProcess.Answering
+                                            || (it instanceof ServerProcess.NotAnswering silent
+                                                    && silent.firstQueryPending()));
             long pid = postmaster(second);
             second.awaitStatus(s -> !s.inRecovery());
             second.succeed(new PostgresCommand.StartAsPrimary());

@@ -29,6 +29,9 @@ final class SimPostgres implements PostgresControl {
     private static final long MILLI = 1_000_000;
     private static final long DISK_RETRY = 50 * MILLI;
 
+    /// A new agent needs this long for its first query of a server that is already running.
+    private static final long FIRST_QUERY = 300 * MILLI;
+
     /// As long as the agent waits for a server to be promoted.
     private static final long PROMOTION_TIMEOUT = 60_000 * MILLI;
     private static final long PROMOTION_POLL_INTERVAL = 100 * MILLI;
@@ -36,6 +39,7 @@ final class SimPostgres implements PostgresControl {
     private final SimWorld world;
     private final Node node;
     private final SimAgent agent;
+    private final long firstAnswerNanos;
     private final SimInstance instance;
     private @Nullable ServerStatus lastStatus;
     private final SplittableRandom random;
@@ -51,6 +55,7 @@ final class SimPostgres implements PostgresControl {
         this.agent = agent;
         this.instance = node.instance();
         this.random = random;
+        this.firstAnswerNanos = world.nowNanos() + (instance.isAnswering() ? FIRST_QUERY : 0);
     }
 
     @Override
@@ -115,10 +120,15 @@ final class SimPostgres implements PostgresControl {
             case DOWN -> new ServerProcess.Down(instance.startsFromCrash());
             case STARTING -> new ServerProcess.NotAnswering(since(), false);
             case STOPPING -> new ServerProcess.NotAnswering(since(), true);
-            case STANDBY, PROMOTING, PRIMARY ->
-                    instance.isStopped()
-                            ? new ServerProcess.NotAnswering(since(), false)
-                            : new ServerProcess.Answering(status());
+            case STANDBY, PROMOTING, PRIMARY -> {
+                if (world.nowNanos() < firstAnswerNanos) {
+                    yield new ServerProcess.NotAnswering(
+                            at(firstAnswerNanos - FIRST_QUERY), false, false, true);
+                }
+                yield instance.isStopped()
+                        ? new ServerProcess.NotAnswering(since(), false)
+                        : new ServerProcess.Answering(status());
+            }
         };
     }
 

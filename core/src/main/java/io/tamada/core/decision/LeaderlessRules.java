@@ -67,16 +67,25 @@ final class LeaderlessRules {
                     status.inRecovery()
                             ? standby(seen, situation, status)
                             : primary(seen, view, status);
-            case ServerProcess.NotAnswering _ -> notResponding(seen);
+            case ServerProcess.NotAnswering silent -> notResponding(seen, silent);
             case ServerProcess.Down _ -> down(seen, situation);
         };
     }
 
-    private static Decision notResponding(Observation seen) {
+    private static Decision notResponding(Observation seen, ServerProcess.NotAnswering silent) {
         if (!seen.postgres().mayBePrimary()) {
             return StandbyStall.isStalled(seen)
                     ? ServerTaskRules.formerStartStalled(seen)
                     : waiting(seen, RuleId.RACE_SERVER_NOT_READY, "");
+        }
+        if (silent.firstQueryPending()) {
+            // A healthy primary may continue. The wait has the effect of a later start of the
+            // agent, except that the server is stopped as soon as another member has the lock.
+            return new Decision(
+                    RuleId.RACE_SERVER_NOT_READY,
+                    "waiting for its first response",
+                    Plans.alive(seen),
+                    Plans.SOON);
         }
         // The postmaster is hung, or is about to start as a primary. Its sessions may write, while
         // the member that acquires the leader lock now will promote its own server.

@@ -110,7 +110,7 @@ public final class RejoinTracker {
                     status.inRecovery() && !status.streaming() && !status.replayWaitsOnPurpose()
                             ? new ProgressWatch.ProgressSample(RECEIPT, receivedAndReplayed(status))
                             : null;
-            case ServerProcess.NotAnswering(_, boolean stopping, _) -> {
+            case ServerProcess.NotAnswering(_, boolean stopping, _, _) -> {
                 if (stopping) {
                     yield new ProgressWatch.ProgressSample(STOP, 0);
                 }

@@ -109,7 +109,7 @@ final class Ineligibility {
         }
         return switch (postgres.process()) {
             case ServerProcess.Answering _ -> null;
-            case ServerProcess.NotAnswering(_, boolean stopping, _) ->
+            case ServerProcess.NotAnswering(_, boolean stopping, _, _) ->
                     stopping ? "its server is stopping" : "its server is not responding yet";
             case ServerProcess.Down _ ->
                     postgres.task()

@@ -30,8 +30,15 @@ public sealed interface ServerProcess {
     /// @param refuses whether it lives, and only does not let the agent in, because it has too many
     ///     clients or another password for it; or serves clients while the status query is too
     ///     slow.
-    record NotAnswering(Monotonic since, boolean stopping, boolean refuses)
+    /// @param firstQueryPending whether the agent has just started, has found this server running,
+    ///     and is still waiting for the result of its first query. The server may then be healthy.
+    record NotAnswering(
+            Monotonic since, boolean stopping, boolean refuses, boolean firstQueryPending)
             implements ServerProcess {
+
+        public NotAnswering(Monotonic since, boolean stopping, boolean refuses) {
+            this(since, stopping, refuses, false);
+        }
 
         public NotAnswering(Monotonic since, boolean stopping) {
             this(since, stopping, false);

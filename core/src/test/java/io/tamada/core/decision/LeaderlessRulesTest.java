@@ -12,11 +12,13 @@ import static io.tamada.core.Facts.primaryData;
 import static io.tamada.core.decision.Plan.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.PostgresCommand;
+import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StopMode;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,21 @@ class LeaderlessRulesTest {
         assertThat(commands(silent.initialization(new Initialization.InProgress(1)).decide()))
                 .containsExactly(stop);
         assertThat(commands(Scene.leaderless().process(notAnswering()).decide())).isEmpty();
+    }
+
+    @Test
+    void aNewAgentAwaitsTheFirstResponseOfItsServerOnlyWhileNobodyLeads() {
+        var unasked = new ServerProcess.NotAnswering(Facts.NOW, false, false, true);
+        Decision waiting = Scene.primaryWithoutLease().process(unasked).decide();
+        assertThat(commands(waiting)).isEmpty();
+        assertThat(waiting.plan()).doesNotContain(new Action.AcquireLease());
+
+        Scene deposed =
+                Scene.following()
+                        .directory(Facts.primaryData(ControlState.IN_PRODUCTION, 1, 4000))
+                        .process(unasked);
+        assertThat(commands(deposed.decide()))
+                .containsExactly(new PostgresCommand.Stop(StopMode.IMMEDIATE));
     }
 
     @Test

@@ -53,6 +53,10 @@ public final class ServerMonitor {
     /// Applies while commits depend on particular standbys, so that a silent one is noticed soon.
     private static final Duration SYNCHRONOUS_INTERVAL = Duration.ofMillis(500);
 
+    /// How long a running server may take to answer a new agent. On a busy machine,
+    /// the first query can time out, and the second one has twice as much time.
+    private static final Duration FIRST_QUERY_TIMEOUT = Duration.ofSeconds(5);
+
     private final InstanceSettings settings;
     private final TimeSource time;
     private final ProbeResultHolder probeResults;
@@ -88,6 +92,8 @@ public final class ServerMonitor {
 
     /// Whether the server answers, and has refused the agent's login.
     private volatile boolean lockedOut;
+
+    private volatile Deadline firstQueryEnd = Deadline.PASSED;
 
     private boolean hadAnswered;
     private Deadline nextDirectoryRefresh = Deadline.after(CALM);
@@ -130,7 +136,9 @@ public final class ServerMonitor {
     }
 
     public void start() {
-        if (findPostmaster() == null && !processes.find().isEmpty()) {
+        if (findPostmaster() != null) {
+            firstQueryEnd = Deadline.after(FIRST_QUERY_TIMEOUT);
+        } else if (!processes.find().isEmpty()) {
             orphansLeft = true;
             Thread.ofPlatform().name("orphans").daemon().start(this::endOrphans);
         }
@@ -277,6 +285,9 @@ public final class ServerMonitor {
         boolean wasLockedOut = lockedOut;
         lockedOut = refusal == LocalProbe.LoginRefusal.WRONG_LOGIN;
         note(running, answer);
+        if (!isReady || !probe.hasTimedOut()) {
+            firstQueryEnd = Deadline.PASSED;
+        }
         if (lockedOut || (isStandby && (isFull || isOnlySlow))) {
             // A server that serves its clients is not a start that has stalled.
             progressCounter.rest();
@@ -517,6 +528,8 @@ public final class ServerMonitor {
     }
 
     public ServerProcess observe() {
+        // The polling thread sets the status before it ends the wait, so this is read first.
+        boolean firstQueryPending = !firstQueryEnd.hasPassed();
         ServerStatus known = status;
         boolean stops = stopping;
         if (postmaster == null && !orphansLeft) {
@@ -531,6 +544,7 @@ public final class ServerMonitor {
         return new ServerProcess.NotAnswering(
                 known == null ? notAnsweringSince : known.askedAt(),
                 stops || orphansLeft,
-                alive && refuses);
+                alive && refuses,
+                alive && firstQueryPending);
     }
 }
