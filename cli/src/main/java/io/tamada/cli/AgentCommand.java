@@ -65,8 +65,18 @@ final class AgentCommand implements Callable<Integer> {
                 errors.forEach(System.err::println);
                 yield ExitCodes.BAD_CONFIGURATION;
             }
-            case SettingsResult.Loaded loaded -> run(loaded, file);
+            case SettingsResult.Loaded loaded -> {
+                int code = run(loaded, file);
+                // Only systemd needs this code. Scripts and other supervisors expect 1.
+                yield code == ExitCodes.FOREIGN_DATA && !isService() ? 1 : code;
+            }
         };
+    }
+
+    /// Whether this process is the main process of a systemd service.
+    static boolean isService() {
+        return System.getenv("INVOCATION_ID") != null
+                && ProcessHandle.current().parent().filter(it -> it.pid() == 1).isPresent();
     }
 
     static SettingsResult read(@Nullable Path file) {

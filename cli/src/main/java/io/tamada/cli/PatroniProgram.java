@@ -114,11 +114,7 @@ final class PatroniProgram implements Callable<Integer> {
     /// A service keeps the exit codes after which systemd does not restart the agent.
     private static int runAgent(@Nullable Path file) {
         int code = AgentCommand.run(file);
-        boolean isService =
-                System.getenv("INVOCATION_ID") != null
-                        && ProcessHandle.current().parent().filter(it -> it.pid() == 1).isPresent();
-        boolean isPermanent = code == ExitCodes.BAD_CONFIGURATION || code == ExitCodes.FOREIGN_DATA;
-        return isPermanent && !isService ? 1 : code;
+        return code == ExitCodes.BAD_CONFIGURATION && !AgentCommand.isService() ? 1 : code;
     }
 
     private int generate() {
