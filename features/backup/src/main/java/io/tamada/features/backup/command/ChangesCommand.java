@@ -7,7 +7,6 @@ import io.tamada.command.DocumentFormatOption;
 import io.tamada.command.NodeOnly;
 import io.tamada.command.TextTable;
 import io.tamada.config.SafeText;
-import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestoreTarget;
@@ -19,7 +18,6 @@ import io.tamada.features.backup.changes.ChangeSearch;
 import io.tamada.features.backup.changes.LiveNames;
 import io.tamada.features.backup.changes.PrimaryNames;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestProgram;
 import io.tamada.features.backup.scratch.MemberConfigFile;
@@ -125,7 +123,7 @@ final class ChangesCommand extends DcsCommand {
             LocalNode node, PgBackRest pgBackRest, Instant start, Instant end, boolean endsNow)
             throws CommandException, BackupException, InterruptedException {
         WalMarker marker = node.writeMarker("tamada backup changes", this::progress);
-        Catalog catalog = new CatalogReader(pgBackRest).read(ArchivedPosition.after(marker));
+        Catalog catalog = node.readCatalog(pgBackRest, marker);
         Set<Integer> timelines = new TreeSet<>();
         catalog.all().forEach(version -> timelines.addAll(version.archive().timelines()));
         if (timeline != null && !timelines.contains(timeline)) {

@@ -3,7 +3,6 @@ package io.tamada.features.backup.command;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.OperatorCommand;
 import io.tamada.command.ReadableUnits;
-import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RestorePlan;
@@ -19,7 +18,6 @@ import io.tamada.features.backup.recovery.RecoveryResult;
 import io.tamada.features.backup.recovery.RecoveryServer;
 import io.tamada.features.backup.recovery.RecoverySite;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.scratch.DiskSpaceWatch;
 import io.tamada.features.backup.scratch.ScratchDirectory;
@@ -124,7 +122,7 @@ final class TemporaryRestore {
                 target instanceof RestoreTarget.AtBackup
                         ? null
                         : node.writeMarker("tamada restore", command::print);
-        Catalog catalog = new CatalogReader(pgBackRest).read(ArchivedPosition.after(marker));
+        Catalog catalog = node.readCatalog(pgBackRest, marker);
         if (marker != null && !catalog.archive().contains(marker.segment())) {
             command.warn("The primary's latest WAL has not reached the repository.");
             marker = null;

@@ -16,6 +16,7 @@ import io.tamada.features.backup.member.LocalRepository;
 import io.tamada.features.backup.member.MemberServer;
 import io.tamada.features.backup.member.WalMarkers;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.scratch.RepairedCatalog;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.files.ControlFile;
 import io.tamada.postgres.sql.SqlFailure;
@@ -71,13 +72,23 @@ public record PresentWal(
             Thread.sleep(POLL_INTERVAL);
             catalog = catalogs.require(Duration.ZERO);
         }
-        if (!reaches(
-                catalog, marker.segment().timeline(), new Lsn(marker.position().value() - 1))) {
+        Lsn position = new Lsn(marker.position().value() - 1);
+        int timeline = marker.segment().timeline();
+        if (!reaches(catalog, timeline, position)
+                && !reaches(repairedCatalog(marker), timeline, position)) {
             throw new BackupException(
                     "The present state could not be restored again, because the archive has a gap after the latest backup. Run %s first."
                             .formatted(number.command("backup create")));
         }
         return marker;
+    }
+
+    private Catalog repairedCatalog(WalMarker marker) throws BackupException, InterruptedException {
+        try (SqlSession connection = localServer.connect(SQL_TIMEOUT)) {
+            return RepairedCatalog.read(connection, marker, () -> catalogs.require(Duration.ZERO));
+        } catch (SqlFailure failure) {
+            throw new BackupException("The primary cannot be queried: " + failure.getMessage());
+        }
     }
 
     /// A recovery to a time ends only at a later commit. The last marker makes the time just before

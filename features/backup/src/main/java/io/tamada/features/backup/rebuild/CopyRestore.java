@@ -14,6 +14,7 @@ import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.MemberConfigFile;
+import io.tamada.features.backup.scratch.RepairedCatalog;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.sql.SqlFailure;
@@ -46,8 +47,12 @@ public record CopyRestore(InstanceSettings member, Path data, Path log) {
                     primary == null || target instanceof RestoreTarget.AtBackup
                             ? null
                             : mark(primary);
+            ArchivedPosition archived = ArchivedPosition.after(marker);
+            var reader = new CatalogReader(source.pgBackRest());
             Catalog catalog =
-                    new CatalogReader(source.pgBackRest()).read(ArchivedPosition.after(marker));
+                    primary == null || marker == null
+                            ? reader.read(archived)
+                            : RepairedCatalog.read(primary, marker, () -> reader.read(archived));
             if (marker != null && !catalog.archive().contains(marker.segment())) {
                 marker = null;
             }
