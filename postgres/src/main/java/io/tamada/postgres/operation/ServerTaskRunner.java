@@ -5,8 +5,10 @@ import io.tamada.core.port.TimeSource;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.ServerTask.TaskKind;
+import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.server.ProgressCounter;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class ServerTaskRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerTaskRunner.class);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /// What an operation does; it runs where it may block.
     public interface TaskBody {
@@ -34,6 +39,7 @@ public final class ServerTaskRunner {
     private @Nullable RunningTask ongoing;
     private @Nullable TaskRequest stopNext;
     private int failures;
+    private volatile boolean wasPostponed;
     private @Nullable TaskKind failedKind;
     private volatile ServerTask last = new ServerTask.None();
     private volatile @Nullable RunningTask visible;
@@ -102,6 +108,7 @@ public final class ServerTaskRunner {
         TaskResult result;
         try {
             result = request.body().run(operation);
+            delayRepetition(result, operation);
         } catch (IOException failure) {
             result = new TaskResult.Failed(describe(failure));
         } catch (InterruptedException _) {
@@ -119,6 +126,18 @@ public final class ServerTaskRunner {
             LOG.error("Cannot refresh the state of the server after {}", request.kind(), bug);
         } finally {
             end(request, result);
+        }
+    }
+
+    /// The HA loop repeats a postponed operation as soon as it has ended, because it does not count
+    /// as a failed attempt. Only the first repetition is immediate.
+    private void delayRepetition(TaskResult result, RunningTask operation)
+            throws InterruptedException {
+        boolean isPostponed = result instanceof TaskResult.Postponed;
+        Deadline end = wasPostponed && isPostponed ? Deadline.after(RETRY_DELAY) : Deadline.PASSED;
+        wasPostponed = isPostponed;
+        while (!end.hasPassed() && !operation.isCancelled()) {
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 

@@ -292,12 +292,24 @@ class InPlaceRestoreTest {
         TestNode absent = cluster.others(leader).getFirst();
         TestNode present = cluster.others(leader).getLast();
         // The absent standby removes the WAL that pg_rewind would need.
+        String needed =
+                Sql.peek(leader.postgresPort(), "SELECT pg_walfile_name(pg_current_wal_lsn())");
         for (int i = 0; i < 6; i++) {
             var _ = insert("rolled-back-" + i);
             sql("SELECT pg_switch_wal(); CHECKPOINT");
             assertComplete();
             Sql.execute(absent.postgresPort(), "CHECKPOINT");
         }
+        // Its slots retain that WAL until its agent has advanced them.
+        Await.until(
+                "the removal of " + needed,
+                TIMEOUT,
+                () -> {
+                    var _ = Sql.peek(leader.postgresPort(), "CHECKPOINT");
+                    var _ = Sql.peek(absent.postgresPort(), "CHECKPOINT");
+                    return Files.notExists(absent.dataDirectory().resolve("pg_wal/" + needed));
+                },
+                absent::name);
         absent.killHard();
         Await.until(
                 "the expiry of its key",
@@ -312,6 +324,9 @@ class InPlaceRestoreTest {
         absent.start();
         assertNobodyIsPromoted(List.of(absent));
         assertThat(absent.agent().output()).contains("the cluster was restored to timeline 2");
+        // Until the dead leader's lease had expired, the rewind was tried about once per second.
+        assertThat(absent.agent().output().lines().filter(it -> it.contains("is postponed")))
+                .hasSizeLessThan(20);
 
         // The repository does not have that WAL either.
         Files.move(backups.files().resolve("archive"), backups.files().resolve("unavailable"));
