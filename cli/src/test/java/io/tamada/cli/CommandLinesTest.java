@@ -272,6 +272,17 @@ class CommandLinesTest {
     }
 
     @Test
+    void setupSaysHowToStartTheNodeOfAnExistingFile() throws Exception {
+        Path file = Files.writeString(directory.resolve("interrupted.yml"), "scope: x\n");
+
+        Ran ran = run("setup", "--output", file.toString(), "--yes");
+
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains("start its node by: ").contains(" agent " + file);
+        assertThat(file).hasContent("scope: x\n");
+    }
+
+    @Test
     void aFileThatIsThereIsReplacedOnlyByForce() throws Exception {
         Path file = Files.writeString(directory.resolve("kept.yml"), "scope: x\n");
 

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,8 +64,11 @@ class StandbyBackupTest {
     }
 
     private static void assertRestoresPresent(BackedUpCluster backups) throws IOException {
-        Instant now = HistoryRun.now();
-        assertThat(new RestoreForms(backups, SUM).toDirectory(now).rows())
+        backups.awaitWindowStart();
+        RestoreForms.RestoreResult restored =
+                new RestoreForms(backups, SUM).toDirectory(HistoryRun.now());
+        assertThat(restored.rows())
+                .as(restored.output())
                 .isEqualTo(Sql.peek(backups.primary().postgresPort(), SUM));
     }
 

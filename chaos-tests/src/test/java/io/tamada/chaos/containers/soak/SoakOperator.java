@@ -159,10 +159,12 @@ final class SoakOperator {
     /// Every operation must finish, or else end when it is canceled.
     void endOperations() {
         Deadline deadline = Deadline.after(OPERATION_TIMEOUT);
-        while (!activeOperations().isEmpty() && !deadline.hasPassed()) {
+        List<String> active = activeOperations();
+        while (!active.isEmpty() && !deadline.hasPassed()) {
             Await.pause(LOOK_INTERVAL);
+            active = activeOperations();
         }
-        for (String id : activeOperations()) {
+        for (String id : active) {
             lab.log.announce("  canceling the operation " + id);
             anyNode().run("tamada operation show %1$s; tamada operation cancel %1$s".formatted(id));
         }
