@@ -31,6 +31,9 @@ jobs:
           distribution: temurin
           java-version: 25
           check-latest: true
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       # The tests install Helm, rclone and further versions of PostgreSQL with it.
       - uses: mamba-org/setup-micromamba@v2
       # Without this image, the tests of the packages and of the container image are skipped.

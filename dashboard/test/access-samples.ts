@@ -1,6 +1,6 @@
 // Contains the tokens and the audit log of the mock agent.
-import type { AuditEntry, Token } from "../src/api/types";
-import { ago } from "./samples";
+import type { AuditEntry, Token } from "../src/api/types.ts";
+import { ago } from "./samples.ts";
 
 const DAY = 86_400;
 

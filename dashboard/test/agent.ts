@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { DOCUMENTS, OPERATION } from "./samples";
+import { DOCUMENTS, OPERATION } from "./samples.ts";
 
 export interface MockRequest {
   method: string;

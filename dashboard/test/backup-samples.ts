@@ -1,7 +1,7 @@
 // Contains sample responses of /v1/backups.
-import type { Backup, BackupOverview } from "../src/api/types";
-import { HOSTILE } from "./pages";
-import { NOW } from "./samples";
+import type { Backup, BackupOverview } from "../src/api/types.ts";
+import { HOSTILE } from "./pages.ts";
+import { NOW } from "./samples.ts";
 
 const GIB = 2 ** 30;
 export const hoursAgo = (hours: number) => new Date(NOW - hours * 3_600_000).toISOString();

@@ -1,11 +1,11 @@
 // Checks the Backups view against a mock agent, because a demo cluster has no week of history and no damaged archive.
 // Run dashboard/build first, and then: npm run browse-backups. Screenshots go to target/.
 import assert from "node:assert/strict";
-import type { BackupOverview, Operation } from "../src/api/types";
-import { mockAgent } from "./agent";
-import { ARCHIVER, backup, DAMAGED, HEALTHY, hoursAgo, UNCONFIGURED } from "./backup-samples";
-import { choose, confirm, HOSTILE, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages";
-import { OPERATION } from "./samples";
+import type { BackupOverview, Operation } from "../src/api/types.ts";
+import { mockAgent } from "./agent.ts";
+import { ARCHIVER, backup, DAMAGED, HEALTHY, hoursAgo, UNCONFIGURED } from "./backup-samples.ts";
+import { choose, confirm, HOSTILE, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages.ts";
+import { OPERATION } from "./samples.ts";
 
 let response: [number, object] = [200, UNCONFIGURED];
 let requests = 0;

@@ -21,7 +21,7 @@ import {
   press,
   see,
   watchForErrors,
-} from "./pages";
+} from "./pages.ts";
 
 const HEALTHY = /node. is the leader\. Failover candidates: node., node.\.$/;
 const run = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: "utf8" }).trim();

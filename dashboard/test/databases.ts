@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import type { Connection, Database } from "../src/api/types";
-import { mockAgent } from "./agent";
-import { choose, confirm, HOSTILE, launchChromium, look, openTab, press, see } from "./pages";
-import { SHOP, SHOP_DETAILS } from "./samples";
+import type { Connection, Database } from "../src/api/types.ts";
+import { mockAgent } from "./agent.ts";
+import { choose, confirm, HOSTILE, launchChromium, look, openTab, press, see } from "./pages.ts";
+import { SHOP, SHOP_DETAILS } from "./samples.ts";
 
 const DATABASES: Database[] = [
   { ...SHOP, name: HOSTILE, state: "unmanaged", applications: [], attachments: [] },

@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { choose, confirm, DESKTOP, launchChromium, look, openTab, press, see, watchForErrors } from "./pages";
+import { choose, confirm, DESKTOP, launchChromium, look, openTab, press, see, watchForErrors } from "./pages.ts";
 
 const [url, directory] = process.argv.slice(2);
 assert.ok(url && directory, "give the URL of the REST API and the directory of the tokens");

@@ -1,5 +1,5 @@
 // Contains the sample responses of the mock agent: a healthy cluster of three nodes, and the same cluster in a failover.
-import type * as Api from "../src/api/types";
+import type * as Api from "../src/api/types.ts";
 
 export const NOW = Date.parse("2027-02-09T14:30:00Z");
 

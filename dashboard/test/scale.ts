@@ -2,7 +2,7 @@
 // The cluster must have one node and a provisioner. TAMADA_URL is its REST API, and TAMADA_USER and TAMADA_PASSWORD are
 // the credentials. TopologyJourneyTest starts such a cluster and runs this script. Screenshots go to target/.
 import assert from "node:assert/strict";
-import { card, DESKTOP, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages";
+import { card, DESKTOP, launchChromium, logIn, look, openTab, press, see, watchForErrors } from "./pages.ts";
 
 const CHANGE_TIMEOUT_MS = 300_000;
 

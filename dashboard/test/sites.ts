@@ -2,7 +2,7 @@
 // The cluster has db1 and db3 in the site a, db2 in b, and the witness db4 in c. SiteRoutingTest starts such a cluster
 // and runs this script, with the password of the REST API in the variable API_PASSWORD.
 import assert from "node:assert/strict";
-import { card, DESKTOP, launchChromium, logIn, look, openTab, see, watchForErrors } from "./pages";
+import { card, DESKTOP, launchChromium, logIn, look, openTab, see, watchForErrors } from "./pages.ts";
 
 const [url, witnessUrl] = process.argv.slice(2);
 const password = process.env.API_PASSWORD;

@@ -1,10 +1,10 @@
 // Checks every tab against a mock agent: in both themes, on a phone, healthy and during a failover, and by keyboard.
 // Run dashboard/build first, and then: npm run browse-tabs. Screenshots go to target/.
 import assert from "node:assert/strict";
-import type * as Api from "../src/api/types";
-import { AUDIT_LOG, auditEntry, TOKENS, UNAUTHENTICATED } from "./access-samples";
-import { type MockRequest, mockAgent } from "./agent";
-import { HEALTHY as BACKUPS, DAMAGED, UNCONFIGURED } from "./backup-samples";
+import type * as Api from "../src/api/types.ts";
+import { AUDIT_LOG, auditEntry, TOKENS, UNAUTHENTICATED } from "./access-samples.ts";
+import { type MockRequest, mockAgent } from "./agent.ts";
+import { HEALTHY as BACKUPS, DAMAGED, UNCONFIGURED } from "./backup-samples.ts";
 import {
   captureForManual,
   card,
@@ -20,7 +20,7 @@ import {
   press,
   see,
   watchForErrors,
-} from "./pages";
+} from "./pages.ts";
 import {
   ago,
   CLUSTER,
@@ -38,7 +38,7 @@ import {
   STANDBY_CLUSTER,
   STANDBY_REGION,
   TOPOLOGY,
-} from "./samples";
+} from "./samples.ts";
 
 type Response = [number, object];
 

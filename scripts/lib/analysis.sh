@@ -12,8 +12,8 @@ start_analysis() {
     # The class of a deleted source must not satisfy the compiler.
     rm -rf "$root/chaos-tests/target/analysis"
     # Unlike a build, the analysis runs long enough for Java's optimizing compiler, and holds all sources in memory.
-    (cd "$root" && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms2g -Xmx3g ${MAVEN_OPTS:-}" \
-        exec mvn --batch-mode -Dstyle.color=never --fail-at-end test-compile -Panalysis \
+    (cd "$root" && mvn=$(maven_command) && JAVA_HOME=$java_home MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms2g -Xmx3g ${MAVEN_OPTS:-}" \
+        exec "$mvn" --batch-mode -Dstyle.color=never --fail-at-end test-compile -Panalysis \
         >"$root/.build/analysis.log" 2>&1 9>&-) &
     analysis=$!
 }

@@ -9,7 +9,7 @@ provide_azurite() {
     if [ ! -x "$own_azurite/node_modules/.bin/azurite-blob" ] && has npm; then
         say "installing Azurite from npm in .build/azurite"
         mkdir -p "$own_azurite"
-        npm install --prefix "$own_azurite" --ignore-scripts --no-audit --no-fund azurite@3.35.0 >"$own_azurite.log" 2>&1 ||
+        npm install --prefix "$own_azurite" --ignore-scripts --no-audit --no-fund azurite@3.38.0 >"$own_azurite.log" 2>&1 ||
             say "could not install Azurite; see .build/azurite.log"
     fi
     if [ -x "$own_azurite/node_modules/.bin/azurite-blob" ]; then

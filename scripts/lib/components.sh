@@ -14,8 +14,8 @@ chaos_patterns() {
 }
 
 start_simulations() {
-    (cd "$root" && export JAVA_HOME="$java_home" &&
-        exec_when_idle mvn --batch-mode -Dstyle.color=never --quiet test -Dunchecked "$@") \
+    (cd "$root" && export JAVA_HOME="$java_home" && mvn=$(maven_command) &&
+        exec_when_idle "$mvn" --batch-mode -Dstyle.color=never --quiet test -Dunchecked "$@") \
         >"$root/.build/simulations.log" 2>&1 9>&- &
     simulations=$!
 }

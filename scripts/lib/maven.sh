@@ -32,9 +32,40 @@ unlock() {
     [ "$lock_depth" -gt 0 ] || exec 9>&-
 }
 
+maven_release=3.10.3
+
+# Prints the Maven command to use. The build requires Maven 3.10, and distributions provide an older one. That one
+# downloads the required release once, through the mirrors that the user has configured for Maven.
+maven_command() {
+    downloaded=$root/.build/apache-maven-$maven_release
+    if [ ! -x "$downloaded/bin/mvn" ]; then
+        case $(cd / && JAVA_HOME=$java_home mvn --batch-mode --version 2>/dev/null) in
+        *"Apache Maven 3."[0-9].*) download_maven "$downloaded" ;;
+        *) echo mvn && return ;;
+        esac
+    fi
+    echo "$downloaded/bin/mvn"
+}
+
+download_maven() {
+    say "downloading Maven $maven_release into .build, because the installed Maven is older than 3.10"
+    mkdir -p "$root/.build"
+    unpacked=$(mktemp -d "$root/.build/maven.XXXXXX")
+    # Outside the checkout, Maven does not read a POM that may be too new for it.
+    (cd / && JAVA_HOME=$java_home mvn --batch-mode --quiet --strict-checksums \
+        org.apache.maven.plugins:maven-dependency-plugin:3.11.0:unpack \
+        "-Dartifact=org.apache.maven:apache-maven:$maven_release:tar.gz:bin" \
+        "-DoutputDirectory=$unpacked" "-DmarkersDirectory=$unpacked") >&2 9>&- || true
+    # Another script may have finished the same download in the meantime.
+    mv -T "$unpacked/apache-maven-$maven_release" "$1" 2>/dev/null || true
+    rm -rf "$unpacked"
+    [ -x "$1/bin/mvn" ] || die 1 "Maven $maven_release could not be downloaded, see above; install it from https://maven.apache.org/download.cgi"
+}
+
 # Each module loads the annotation processors again, so .mvn/jvm.config turns Java's optimizing compiler off.
 maven() {
-    (cd "$root" && JAVA_HOME=$java_home exec mvn --batch-mode --no-transfer-progress -Dstyle.color=never "$@" 9>&-)
+    (cd "$root" && mvn=$(maven_command) &&
+        JAVA_HOME=$java_home exec "$mvn" --batch-mode --no-transfer-progress -Dstyle.color=never "$@" 9>&-)
 }
 
 # Runs Maven with its output piped through a filter, and returns Maven's success: maven_through FILTER ARGUMENT...

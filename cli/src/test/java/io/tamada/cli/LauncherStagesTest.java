@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherStagesTest {
 
     private static final String REAL_TOOLS =
-            "sh awk cat chmod chrt cksum cp date dirname find flock grep head id ln mkdir mv readlink"
+            "sh awk cat chmod chrt cksum cp date dirname find flock grep head id ln mkdir mktemp mv readlink"
                     + " rm sed setsid sort tee tr xargs";
     private static final String FAKE_TOOLS =
             "gcc ip iptables etcd etcdctl haproxy patronictl pgbouncer prometheus curl pgbackrest";
@@ -78,6 +78,7 @@ class LauncherStagesTest {
         fake(
                 "bin/mvn",
                 """
+                case $* in *--version) echo "Apache Maven 3.10.0" && exit ;; esac
                 echo "$*" >>"$HOME/calls"
                 reports=features/new/target/surefire-reports
                 case " $* " in
@@ -87,7 +88,8 @@ class LauncherStagesTest {
                     rclone version >"$HOME/rclone-of-tests" 2>&1
                     echo '<testsuite name="io.tamada.NewTest" time="12.5" tests="3" errors="0" skipped="1" failures="0">' >$reports/TEST-a.xml
                 esac
-                case " $* " in *" $FAILING "*) echo "[ERROR] a finding" && exit 1 ;; esac""");
+                case " $* " in *" $FAILING "*) echo "[ERROR] a finding" && exit 1 ;; esac\
+                """);
     }
 
     private void write(String file, String text) throws IOException {
@@ -179,6 +181,35 @@ class LauncherStagesTest {
                 .singleElement()
                 .asString()
                 .contains(" test ", "-Dtamada.agent=classes");
+    }
+
+    @Test
+    void anOlderMavenOnlyDownloadsTheRequiredOneAndDoesSoOnce() throws Exception {
+        Files.move(machine.resolve("bin/mvn"), machine.resolve("new-mvn"));
+        fake(
+                "bin/mvn",
+                """
+                case $* in *--version) echo "Apache Maven 3.9.9" && exit ;; esac
+                echo old >>"$HOME/calls"
+                [ "$FAILING" != download ] || exit 1
+                for argument; do
+                    case $argument in
+                    -Dartifact=*) release=${argument#*apache-maven:} ;;
+                    -DoutputDirectory=*) bin=${argument#*=}/apache-maven-${release%%:*}/bin
+                    esac
+                done
+                mkdir -p "$bin" && cp "$HOME/new-mvn" "$bin/mvn"
+                """);
+
+        StageRun offline = run("./tamada test", "download");
+        assertThat(offline.code()).isOne();
+        assertThat(offline.output()).contains("could not be downloaded");
+        Files.delete(machine.resolve("calls"));
+
+        StageRun twice = run("./tamada test && ./tamada test");
+        assertThat(twice.code()).as(twice.output()).isZero();
+        assertThat(mavenCallsWith("old")).hasSize(1);
+        assertThat(mavenCallsWith("test")).hasSize(2);
     }
 
     @Test
