@@ -71,26 +71,28 @@
     <!-- Same sources, same bytes: the jars carry this instant instead of the build's. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <google-java-format.version>1.35.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <graphql-java.version>26.2</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <junixsocket.version>2.10.1</junixsocket.version>
-    <micronaut.platform.version>4.10.17</micronaut.platform.version>
+    <junixsocket.version>2.11.1</junixsocket.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <micronaut.version>5.3.4</micronaut.version>
+    <micronaut-openapi.version>7.3.3</micronaut-openapi.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nullaway.version>0.14.0</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
     <record-builder.version>52</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml-engine.version>3.0.1</snakeyaml-engine.version>
-    <testcontainers.version>1.21.4</testcontainers.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
   <dependencyManagement>
@@ -246,7 +248,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Ahead of the platform: jetcd's generated stubs and gRPC must be of one age. -->
+      <!-- All modules of gRPC must have one version, including those that jetcd's stubs require. -->
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
@@ -254,7 +256,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- These two read input from the network, and the platform adopts their security fixes late. -->
+      <!-- These two read input from the network, and Micronaut adopts their security fixes late. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -263,7 +265,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -282,11 +284,59 @@
         <version>${testcontainers.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.micronaut.platform</groupId>
-        <artifactId>micronaut-platform</artifactId>
-        <version>${micronaut.platform.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
+        <groupId>io.micronaut</groupId>
+        <artifactId>micronaut-http</artifactId>
+        <version>${micronaut.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut</groupId>
+        <artifactId>micronaut-http-server-netty</artifactId>
+        <version>${micronaut.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut</groupId>
+        <artifactId>micronaut-inject</artifactId>
+        <version>${micronaut.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut</groupId>
+        <artifactId>micronaut-inject-java</artifactId>
+        <version>${micronaut.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut</groupId>
+        <artifactId>micronaut-json-core</artifactId>
+        <version>${micronaut.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut.openapi</groupId>
+        <artifactId>micronaut-openapi</artifactId>
+        <version>${micronaut-openapi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micronaut.openapi</groupId>
+        <artifactId>micronaut-openapi-annotations</artifactId>
+        <version>${micronaut-openapi.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swagger.core.v3</groupId>
+        <artifactId>swagger-annotations</artifactId>
+        <version>2.2.56</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-registry-prometheus</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>3.0.9</version>
       </dependency>
       <dependency>
         <!-- jetcd's wire API only; its client is left out, see docs/internals/adr/0003. -->
@@ -299,6 +349,12 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <!-- gRPC would select the variant for Android. -->
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.7.2-jre</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -349,7 +405,7 @@
       <dependency>
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
-        <version>3.55.1</version>
+        <version>4.5.0</version>
       </dependency>
       <dependency>
         <groupId>com.github.davidmoten</groupId>
@@ -388,7 +444,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <fork>false</fork>
             <showWarnings>false</showWarnings>
@@ -410,7 +466,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -429,7 +485,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -439,13 +495,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
           <dependencies>
             <dependency>
               <!-- Without 7 MB for a kind of archive that is not made here. -->
               <groupId>org.codehaus.plexus</groupId>
               <artifactId>plexus-archiver</artifactId>
-              <version>4.10.1</version>
+              <version>4.17.0</version>
               <exclusions>
                 <exclusion>
                   <groupId>com.github.luben</groupId>
@@ -458,13 +514,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <dependencies>
             <dependency>
               <!-- Without 7 MB for a kind of archive that is not made here. -->
               <groupId>org.codehaus.plexus</groupId>
               <artifactId>plexus-archiver</artifactId>
-              <version>4.9.2</version>
+              <version>4.17.0</version>
               <exclusions>
                 <exclusion>
                   <groupId>com.github.luben</groupId>
@@ -477,7 +533,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -487,7 +543,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -623,7 +679,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>tools-and-dependencies</id>
@@ -636,7 +692,7 @@
                       <version>[25,)</version>
                     </requireJavaVersion>
                     <requireMavenVersion>
-                      <version>[3.8,)</version>
+                      <version>[3.10,)</version>
                     </requireMavenVersion>
                     <requireReleaseDeps>
                       <message>No snapshots.</message>

@@ -31,7 +31,7 @@
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
-      <version>5.1.0</version>
+      <version>7.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -230,6 +230,8 @@
                   <goal>testCompile</goal>
                 </goals>
                 <configuration>
+                  <!-- The other modules have no classes here whose changes could be detected. -->
+                  <useIncrementalCompilation>false</useIncrementalCompilation>
                   <compileSourceRoots>${maven.multiModuleProjectDirectory}</compileSourceRoots>
                   <testIncludes>
                     <include>*/src/main/java/**/*.java</include>
@@ -245,6 +247,7 @@
                   <goal>testCompile</goal>
                 </goals>
                 <configuration>
+                  <useIncrementalCompilation>false</useIncrementalCompilation>
                   <compileSourceRoots>${maven.multiModuleProjectDirectory}</compileSourceRoots>
                   <testIncludes>
                     <include>*/src/test/java/**/*.java</include>

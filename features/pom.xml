@@ -92,8 +92,19 @@
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
+                  <groupId>io.micronaut</groupId>
+                  <artifactId>micronaut-http</artifactId>
+                </path>
+                <path>
                   <groupId>io.micronaut.openapi</groupId>
                   <artifactId>micronaut-openapi</artifactId>
+                  <exclusions>
+                    <exclusion>
+                      <!-- The paths above provide Micronaut in the version of this build. -->
+                      <groupId>io.micronaut</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </path>
               </annotationProcessorPaths>
             </configuration>

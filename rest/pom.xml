@@ -38,7 +38,7 @@
       <artifactId>micronaut-json-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
@@ -72,7 +72,7 @@
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>1.3.10</version>
+      <version>1.10.0</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -115,8 +115,19 @@
               </compilerArgs>
               <annotationProcessorPaths combine.children="append">
                 <path>
+                  <groupId>io.micronaut</groupId>
+                  <artifactId>micronaut-http</artifactId>
+                </path>
+                <path>
                   <groupId>io.micronaut.openapi</groupId>
                   <artifactId>micronaut-openapi</artifactId>
+                  <exclusions>
+                    <exclusion>
+                      <!-- The paths above provide Micronaut in the version of this build. -->
+                      <groupId>io.micronaut</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </path>
               </annotationProcessorPaths>
             </configuration>

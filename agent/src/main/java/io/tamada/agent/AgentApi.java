@@ -1,7 +1,5 @@
 package io.tamada.agent;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.feature.FeatureHost;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.mapping.SettingsMapping;
@@ -31,6 +29,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Assembles the agent's REST API.
 final class AgentApi {

@@ -1,7 +1,5 @@
 package io.tamada.agent;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.agent.run.LogJournal;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -17,6 +15,7 @@ import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.features.api.AgentEvent;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.LinuxPostgresControl;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.rest.peer.HttpFailsafePeers;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// Assembles the HA loop from the ports through which it observes and acts.
 record LoopParts(
@@ -84,9 +84,9 @@ record LoopParts(
 
     private ClusterConfig bootstrapConfig() {
         try {
-            String json = new ObjectMapper().writeValueAsString(settings.bootstrap().dynamic());
+            String json = Json.MAPPER.writeValueAsString(settings.bootstrap().dynamic());
             return Objects.requireNonNull(clusterConfig(json));
-        } catch (JsonProcessingException bug) {
+        } catch (JacksonException bug) {
             throw new IllegalStateException("bootstrap.dcs cannot be serialized as JSON", bug);
         }
     }

@@ -41,6 +41,7 @@ final class SharedState {
     final RegionInquiry regionInquiry = new RegionInquiry(waker::wake);
     final SnapshotHolder snapshots;
     final EffectiveSettings settings;
+
     /// Null until the fencing layers have been created.
     volatile @Nullable FencingThread fencingThread;
 

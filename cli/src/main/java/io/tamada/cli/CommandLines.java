@@ -77,13 +77,12 @@ public final class CommandLines {
             setup.setOverwrittenOptionsAllowed(true);
         }
         line.setParameterExceptionHandler((invalid, _) -> reportUsageError(invalid));
-        line.setExecutionStrategy(
-                given -> {
-                    refuseEmpty(given);
-                    refuseVersionOfSetup(given);
-                    refuseUnusedConfigFile(given);
-                    return new CommandLine.RunLast().execute(withOptionsOfParent(given));
-                });
+        line.setExecutionStrategy(given -> {
+            refuseEmpty(given);
+            refuseVersionOfSetup(given);
+            refuseUnusedConfigFile(given);
+            return new CommandLine.RunLast().execute(withOptionsOfParent(given));
+        });
         return line;
     }
 

@@ -25,24 +25,23 @@ final class GroupedCommandList implements IHelpSectionRenderer {
                                 .max()
                                 .orElse(0);
         StringBuilder text = new StringBuilder();
-        groups.forEach(
-                (group, commands) -> {
-                    Help.TextTable table =
-                            Help.TextTable.forColumns(
-                                    help.colorScheme(),
-                                    new Column(nameWidth, INDENT, Column.Overflow.SPAN),
-                                    new Column(
-                                            root.getUsageHelpWidth() - nameWidth,
-                                            INDENT,
-                                            Column.Overflow.WRAP));
-                    table.indentWrappedLines = 0;
-                    for (CommandLine command : commands) {
-                        table.addRowValues(
-                                help.colorScheme().commandText(command.getCommandName()),
-                                help.colorScheme().text(summary(command)));
-                    }
-                    text.append('\n').append(group.heading()).append(":\n").append(table);
-                });
+        groups.forEach((group, commands) -> {
+            Help.TextTable table =
+                    Help.TextTable.forColumns(
+                            help.colorScheme(),
+                            new Column(nameWidth, INDENT, Column.Overflow.SPAN),
+                            new Column(
+                                    root.getUsageHelpWidth() - nameWidth,
+                                    INDENT,
+                                    Column.Overflow.WRAP));
+            table.indentWrappedLines = 0;
+            for (CommandLine command : commands) {
+                table.addRowValues(
+                        help.colorScheme().commandText(command.getCommandName()),
+                        help.colorScheme().text(summary(command)));
+            }
+            text.append('\n').append(group.heading()).append(":\n").append(table);
+        });
         return text.toString();
     }
 

@@ -1,7 +1,5 @@
 package io.tamada.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.agent.run.Version;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -21,6 +19,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Prints the versions of Tamada and of its Java runtime, and those of running members.
 @Unaudited
@@ -119,10 +119,10 @@ final class VersionCommand extends DcsCommand {
 
     /// @param status a member's status document.
     static String versions(JsonNode status) {
-        String ours = status.at("/tamada/version").asText("");
+        String ours = status.at("/tamada/version").asString("");
         int server = status.path("server_version").asInt(0);
         return "Patroni "
-                + status.at("/patroni/version").asText("unknown")
+                + status.at("/patroni/version").asString("unknown")
                 + (server == 0 ? "" : " PostgreSQL " + dotted(server))
                 + (ours.isEmpty() ? "" : " (Tamada " + ours + ")");
     }

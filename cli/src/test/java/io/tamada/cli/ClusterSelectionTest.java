@@ -177,11 +177,10 @@ class ClusterSelectionTest {
 
     static Stream<String> linesWithFile() {
         return commands()
-                .flatMap(
-                        command ->
-                                path(command).stream()
-                                        .filter(it -> it.findOption("--config-file") != null)
-                                        .map(it -> line(command, it, "--config-file=FILE")));
+                .flatMap(command ->
+                        path(command).stream()
+                                .filter(it -> it.findOption("--config-file") != null)
+                                .map(it -> line(command, it, "--config-file=FILE")));
     }
 
     static Stream<String> linesWithCluster() {

@@ -3,13 +3,12 @@ package io.tamada.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.command.AgentInvocation;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.ShellWord;
 import io.tamada.dcs.etcd.EtcdServer;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /// Runs the options that all commands share against a real etcd, which has two clusters whose
 /// members do not respond.
@@ -49,7 +49,7 @@ class CommandBehaviorTest {
     private record CommandResult(int code, String out, String err) {
 
         JsonNode json() throws IOException {
-            return new ObjectMapper().readTree(out);
+            return Json.MAPPER.readTree(out);
         }
     }
 
@@ -145,7 +145,8 @@ class CommandBehaviorTest {
     })
     void theOptionAndTheArgumentSelectTheSameCluster(String line, String cluster)
             throws IOException {
-        assertThat(tamada(line + " --format json").json().path("of").asText()).isEqualTo(cluster);
+        assertThat(tamada(line + " --format json").json().path("of").asString(""))
+                .isEqualTo(cluster);
     }
 
     @ParameterizedTest
@@ -196,7 +197,7 @@ class CommandBehaviorTest {
             throws IOException {
         CommandResult result = tamada(line + " --format json");
         assertThat(result.out()).matches("(?s)[\\[{].*[\\]}]\n");
-        assertThat(result.json().at(pointer).asText()).contains(expected);
+        assertThat(result.json().at(pointer).asString("")).contains(expected);
     }
 
     @Test
@@ -381,16 +382,13 @@ class CommandBehaviorTest {
     }
 
     private static List<String> contentsWithoutAuditLog() throws IOException {
-        return new ObjectMapper()
+        return Json.MAPPER
                 .readTree(ETCD.ctl("get", "--prefix", "/", "--write-out=json"))
                 .path("kvs")
                 .valueStream()
-                .filter(
-                        it ->
-                                !new String(
-                                                Base64.getDecoder().decode(it.path("key").asText()),
-                                                UTF_8)
-                                        .contains("audit"))
+                .filter(it ->
+                        !new String(Base64.getDecoder().decode(it.path("key").asString("")), UTF_8)
+                                .contains("audit"))
                 .map(JsonNode::toString)
                 .toList();
     }

@@ -81,10 +81,9 @@ class CommandConventionsTest {
     @Test
     void aSubcommandIsTheSameWhenItIsBuiltAlone() {
         assertThat(commands().filter(it -> !it.helpCommand()))
-                .allSatisfy(
-                        command ->
-                                assertThat(built(name(command)).commandLine().getUsageMessage())
-                                        .isEqualTo(command.commandLine().getUsageMessage()));
+                .allSatisfy(command ->
+                        assertThat(built(name(command)).commandLine().getUsageMessage())
+                                .isEqualTo(command.commandLine().getUsageMessage()));
     }
 
     @Test
@@ -129,18 +128,15 @@ class CommandConventionsTest {
     @Test
     void synchronousSelectsTheReplicationMode() {
         assertThat(commands().flatMap(it -> it.options().stream()))
-                .filteredOn(
-                        it ->
-                                !it.hidden()
-                                        && String.join(" ", it.description())
-                                                .contains("Replication mode"))
+                .filteredOn(it ->
+                        !it.hidden()
+                                && String.join(" ", it.description()).contains("Replication mode"))
                 .hasSameSizeAs(named(it -> has(it, "--synchronous")))
-                .allSatisfy(
-                        option -> {
-                            assertThat(option.names()).containsExactly("--synchronous");
-                            assertThat(option.type()).isEqualTo(NewCluster.SyncPreset.class);
-                            assertThat(option.description()[0]).startsWith(SynchronousValues.HELP);
-                        });
+                .allSatisfy(option -> {
+                    assertThat(option.names()).containsExactly("--synchronous");
+                    assertThat(option.type()).isEqualTo(NewCluster.SyncPreset.class);
+                    assertThat(option.description()[0]).startsWith(SynchronousValues.HELP);
+                });
         assertThat(commands().map(it -> it.findOption("--replication")).filter(Objects::nonNull))
                 .isNotEmpty()
                 .allMatch(OptionSpec::hidden);
@@ -178,12 +174,11 @@ class CommandConventionsTest {
     @Test
     void clusterSelectsTheCluster() {
         assertThat(
-                        named(
-                                it -> {
-                                    OptionSpec option = it.findOption("--cluster");
-                                    return actsOnCluster(it)
-                                            && (option == null || option.type() != String.class);
-                                }))
+                        named(it -> {
+                            OptionSpec option = it.findOption("--cluster");
+                            return actsOnCluster(it)
+                                    && (option == null || option.type() != String.class);
+                        }))
                 .containsExactlyInAnyOrder(
                         // The released option is a switch.
                         "events",
@@ -204,10 +199,9 @@ class CommandConventionsTest {
         Predicate<CommandSpec> declares =
                 it ->
                         it.options().stream()
-                                .anyMatch(
-                                        option ->
-                                                option.longestName().equals("--cluster")
-                                                        && option.userObject() != null);
+                                .anyMatch(option ->
+                                        option.longestName().equals("--cluster")
+                                                && option.userObject() != null);
         // The option means something else in these commands, or has another default.
         assertThat(named(declares))
                 .filteredOn(name -> !name.startsWith("db "))

@@ -3,10 +3,10 @@ package io.tamada.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.dcs.etcd.FixedEtcd;
+import io.tamada.platform.json.Json;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,8 +57,9 @@ class CommandSafeguardsTest {
                     Map.entry(
                             "/v1/topology/plan",
                             """
-            {"request": {"change": "pooling"}, "title": "Add pooling", "new_nodes": [], "adds": [], "removes": [], "settings": [],
-             "write_interruption": "none", "warnings": [], "steps": []}"""),
+                            {"request": {"change": "pooling"}, "title": "Add pooling", "new_nodes": [], "adds": [], "removes": [], "settings": [],
+                             "write_interruption": "none", "warnings": [], "steps": []}\
+                            """),
                     Map.entry("/v1/topology", "{\"operation\": {\"id\": \"3f9a1c07\"}}"),
                     Map.entry("/pooler", "{\"state\": \"serving\", \"port\": 6432}"),
                     Map.entry("/pooler/read-only", "{\"state\": \"serving\", \"port\": 6433}"));
@@ -82,24 +83,25 @@ class CommandSafeguardsTest {
                                         "{\"tamada\": {\"pooling\": {\"enabled\": true}, \"changeover\": {\"source\": \"old\"}}}",
                                 "/service/main/members/db1",
                                         """
-                {"api_url": "http://127.0.0.1:%d/patroni", "role": "primary", "state": "running",
-                 "scheduled_restart": {"schedule": "2999-01-01T00:00:00+00:00"}}"""
+                                        {"api_url": "http://127.0.0.1:%d/patroni", "role": "primary", "state": "running",
+                                         "scheduled_restart": {"schedule": "2999-01-01T00:00:00+00:00"}}\
+                                        """
                                                 .formatted(port)));
         file =
                 Files.writeString(
                         directory.resolve("node.yml"),
                         """
-            scope: main
-            name: db1
-            etcd3: {host: '%s'}
-            restapi: {listen: '127.0.0.1:%d'}
-            postgresql:
-              listen: 127.0.0.1:1
-              data_dir: %s
-              authentication:
-                superuser: {username: postgres, password: first}
-                replication: {username: replicator, password: second}
-            """
+                        scope: main
+                        name: db1
+                        etcd3: {host: '%s'}
+                        restapi: {listen: '127.0.0.1:%d'}
+                        postgresql:
+                          listen: 127.0.0.1:1
+                          data_dir: %s
+                          authentication:
+                            superuser: {username: postgres, password: first}
+                            replication: {username: replicator, password: second}
+                        """
                                 .formatted(etcd.address(), port, directory.resolve("data")));
         api.createContext("/", this::respond);
         api.start();
@@ -159,7 +161,7 @@ class CommandSafeguardsTest {
 
     private static String field(CommandStreams result, String pointer) throws IOException {
         assertThat(result.code()).as(result.err()).isZero();
-        return new ObjectMapper().readTree(result.out()).at(pointer).asText();
+        return Json.MAPPER.readTree(result.out()).at(pointer).asString("");
     }
 
     @ParameterizedTest
@@ -167,21 +169,21 @@ class CommandSafeguardsTest {
             delimiter = '|',
             textBlock =
                     """
-        db drop orders --now --confirm staging           | 2 | found 'staging', expected the name of the database
-        db drop orders --confirm staging --dry-run       | 2 | found 'staging'
-        cluster destroy shop --confirm staging --dry-run | 2 | expected the name of the cluster, shop
-        upgrade rollback --confirm staging --dry-run     | 2 | expected the name of the cluster, old
-        rotate api secret                                | 2 | argument: found it before secret
-        rotate --no-wait show api                        | 2 | --no-wait: found it before show
-        node --client list                               | 2 | --client: found it before list
-        db --format yaml url orders                      | 2 | yaml
-        db create shop --dedicated --plan huge --dry-run | 2 | plan: found 'huge'
-        db create shop --dedicated --nodes -3 --dry-run  | 2 | nodes: found -3
-        db create shop --dedicated --version 7 --dry-run | 2 | version: found 7
-        db create main --dedicated --dry-run             | 1 | A cluster named main already exists
-        db drop blog --dry-run                           | 1 | Applications are attached to the database blog: web
-        db drop wiki --dry-run                           | 1 | is listed in tamada.databases
-        """)
+                    db drop orders --now --confirm staging           | 2 | found 'staging', expected the name of the database
+                    db drop orders --confirm staging --dry-run       | 2 | found 'staging'
+                    cluster destroy shop --confirm staging --dry-run | 2 | expected the name of the cluster, shop
+                    upgrade rollback --confirm staging --dry-run     | 2 | expected the name of the cluster, old
+                    rotate api secret                                | 2 | argument: found it before secret
+                    rotate --no-wait show api                        | 2 | --no-wait: found it before show
+                    node --client list                               | 2 | --client: found it before list
+                    db --format yaml url orders                      | 2 | yaml
+                    db create shop --dedicated --plan huge --dry-run | 2 | plan: found 'huge'
+                    db create shop --dedicated --nodes -3 --dry-run  | 2 | nodes: found -3
+                    db create shop --dedicated --version 7 --dry-run | 2 | version: found 7
+                    db create main --dedicated --dry-run             | 1 | A cluster named main already exists
+                    db drop blog --dry-run                           | 1 | Applications are attached to the database blog: web
+                    db drop wiki --dry-run                           | 1 | is listed in tamada.databases
+                    """)
     void aRefusedCommandChangesNothing(String line, int code, String message) {
         CommandStreams result = tamada(line);
 

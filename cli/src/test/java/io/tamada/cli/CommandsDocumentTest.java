@@ -63,17 +63,15 @@ class CommandsDocumentTest {
         Map<CommandGroup, List<CommandLine>> groups = CommandLines.groups(root);
         StringBuilder text =
                 new StringBuilder(INTRODUCTION).append("\n| task | commands |\n|---|---|\n");
-        groups.forEach(
-                (group, commands) ->
-                        text.append("| %s | %s |\n".formatted(group.heading(), links(commands))));
+        groups.forEach((group, commands) ->
+                text.append("| %s | %s |\n".formatted(group.heading(), links(commands))));
         text.append(COMMON_OPTIONS).append(table(root.getCommandSpec().options()));
-        groups.forEach(
-                (group, commands) -> {
-                    text.append("\n## ").append(group.heading()).append('\n');
-                    commands.stream()
-                            .flatMap(command -> CommandLines.withSubcommands(command).stream())
-                            .forEach(command -> text.append(section(command)));
-                });
+        groups.forEach((group, commands) -> {
+            text.append("\n## ").append(group.heading()).append('\n');
+            commands.stream()
+                    .flatMap(command -> CommandLines.withSubcommands(command).stream())
+                    .forEach(command -> text.append(section(command)));
+        });
         return text.toString();
     }
 
@@ -182,12 +180,11 @@ class CommandsDocumentTest {
 
     private static String markdown(String help) {
         return TOKEN.matcher(help.strip())
-                .replaceAll(
-                        token ->
-                                Matcher.quoteReplacement(
-                                        CODE_WORD.matcher(token.group()).matches()
-                                                ? "`" + token.group() + "`"
-                                                : token.group()));
+                .replaceAll(token ->
+                        Matcher.quoteReplacement(
+                                CODE_WORD.matcher(token.group()).matches()
+                                        ? "`" + token.group() + "`"
+                                        : token.group()));
     }
 
     private static String paragraph(String text) {

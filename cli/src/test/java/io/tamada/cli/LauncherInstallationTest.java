@@ -52,7 +52,8 @@ class LauncherInstallationTest {
                 if [ "$1" != show ]; then echo "systemctl $*" >>"$HOME/calls"
                 elif [ -e "$HOME/units/$unit" ]; then echo loaded
                 else echo not-found
-                fi""");
+                fi\
+                """);
         aptGet("");
     }
 
@@ -66,7 +67,8 @@ class LauncherInstallationTest {
                     "$HOME/usr/sbin/policy-rc.d"
                     echo "policy $?, needrestart suspended $NEEDRESTART_SUSPEND" >>"$HOME/calls"
                     %s
-                esac"""
+                esac\
+                """
                         .formatted(whileInstalling));
     }
 
@@ -120,10 +122,9 @@ class LauncherInstallationTest {
     private List<Path> systemFiles() throws IOException {
         try (Stream<Path> all = Files.walk(machine)) {
             return all.filter(Files::isRegularFile)
-                    .filter(
-                            file ->
-                                    file.startsWith(machine.resolve("usr/sbin"))
-                                            || file.startsWith(machine.resolve("etc")))
+                    .filter(file ->
+                            file.startsWith(machine.resolve("usr/sbin"))
+                                    || file.startsWith(machine.resolve("etc")))
                     .toList();
         }
     }

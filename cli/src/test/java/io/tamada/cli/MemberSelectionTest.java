@@ -75,7 +75,8 @@ class MemberSelectionTest {
                 "/service/%s/members/%s".formatted(cluster, name),
                 """
                 {"api_url": "http://127.0.0.1:%d/patroni", "role": "%s", "state": "running",
-                 "scheduled_restart": {"schedule": "2999-01-01T00:00:00+00:00"}}"""
+                 "scheduled_restart": {"schedule": "2999-01-01T00:00:00+00:00"}}\
+                """
                         .formatted(api.getAddress().getPort(), role));
     }
 

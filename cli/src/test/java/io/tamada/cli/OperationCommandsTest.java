@@ -111,7 +111,8 @@ class OperationCommandsTest {
                 "members/" + name,
                 """
                 {"api_url": "http://%s/patroni", "role": "%s", "state": "%s",
-                 "replication_state": "streaming"}"""
+                 "replication_state": "streaming"}\
+                """
                         .formatted(SERVER.address(), role, state));
     }
 
@@ -175,7 +176,7 @@ class OperationCommandsTest {
         tamada("operation list").assertEnds(0, ID, "backup", "running", "1/1", "ann");
         tamada("operation list CLUSTER -f tsv").assertEnds(0, ID + "\tbackup\trunning");
         tamada("operation list -f yaml").assertEnds(0, "kind: backup");
-        assertThat(ApiJson.parse(tamada("operation list -f json").text()).at("/0/id").asText())
+        assertThat(ApiJson.parse(tamada("operation list -f json").text()).at("/0/id").asString(""))
                 .isEqualTo(ID);
         tamada("operation show CLUSTER 3F9A1C07").assertEnds(0, "Copy the data");
     }
@@ -234,7 +235,8 @@ class OperationCommandsTest {
         String dynamic =
                 """
                 {%s "tamada": {"backup": {"repository": "/backups"}, "region": {"id": "1",
-                 "name": "east", "other": "west", "term": 1, "primary": "east", "handover": "%s"}}}""";
+                 "name": "east", "other": "west", "term": 1, "primary": "east", "handover": "%s"}}}\
+                """;
         putCluster();
         put("config", dynamic.formatted("", ""));
         startScheduledBackup();
@@ -260,28 +262,26 @@ class OperationCommandsTest {
         var read = (DcsSettingsResult.Loaded) DcsSettings.read(config, null, Map.of());
 
         try (var client = new OperationClient(read.settings(), scope, _ -> {})) {
-            assertThatThrownBy(
-                            () ->
-                                    client.run(
-                                            "restore",
-                                            Map.of(),
-                                            shown,
-                                            () -> lossy,
-                                            new NoWaitOption(),
-                                            true))
+            assertThatThrownBy(() ->
+                            client.run(
+                                    "restore",
+                                    Map.of(),
+                                    shown,
+                                    () -> lossy,
+                                    new NoWaitOption(),
+                                    true))
                     .hasMessageContaining("The cluster has changed");
             assertThat(store.list()).isEmpty();
 
             var command =
-                    new FutureTask<>(
-                            () ->
-                                    client.run(
-                                            "restore",
-                                            Map.of(),
-                                            shown,
-                                            () -> moved,
-                                            new NoWaitOption(),
-                                            true));
+                    new FutureTask<>(() ->
+                            client.run(
+                                    "restore",
+                                    Map.of(),
+                                    shown,
+                                    () -> moved,
+                                    new NoWaitOption(),
+                                    true));
             Thread.startVirtualThread(command);
             while (store.active().isEmpty() && !command.isDone()) {
                 Thread.sleep(20);

@@ -102,7 +102,8 @@ class PackageScriptsTest {
                 eval do { local (@ARGV, $/) = shift; <> }; die $@ if $@;
                 for my $unit (@ARGV) {
                     print "$unit\\n" if grep { $unit =~ /$_/ && !$nrconf{override_rc}{$_} } keys %{$nrconf{override_rc}};
-                }""";
+                }\
+                """;
 
         String output =
                 ShortCommand.run(

@@ -2,11 +2,11 @@ package io.tamada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.ReferencePages;
 import io.tamada.rest.openapi.OpenApiDocument;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Generates `docs/reference/rest-api.md` from the OpenAPI document. The test is in this module
 /// because all features are on its class path. To update the page, run:
@@ -34,13 +34,11 @@ class RestApiDocumentTest {
     void everyPathAndSchemaIsOnThePage() {
         String page = new RestApiPage(document).markdown();
 
-        assertThat(document.path("paths").fieldNames())
-                .toIterable()
+        assertThat(document.path("paths").propertyNames())
                 .contains("/primary", "/switchover", "/events", "/v1/operations")
                 .allMatch(
                         path -> page.contains("`" + path + "`") || page.contains(" " + path + "`"));
-        assertThat(document.at("/components/schemas").fieldNames())
-                .toIterable()
+        assertThat(document.at("/components/schemas").propertyNames())
                 .contains("Problem")
                 .allMatch(name -> page.contains("\n### " + name + "\n"));
     }

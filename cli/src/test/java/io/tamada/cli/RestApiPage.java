@@ -5,7 +5,6 @@ import static io.tamada.cli.SchemaMarkdown.row;
 import static io.tamada.cli.SchemaMarkdown.sentence;
 import static io.tamada.cli.SchemaMarkdown.type;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.HealthPath;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// Renders an OpenAPI document as the REST API reference of the manual.
 final class RestApiPage {
@@ -127,7 +127,7 @@ final class RestApiPage {
                     row(
                             SchemaMarkdown.link(endpoint.title()),
                             authentication(endpoint.json()),
-                            endpoint.json().path("x-role").asText(),
+                            endpoint.json().path("x-role").asString(""),
                             sentence(endpoint.json().path("summary"))));
         }
         endpoints.forEach(endpoint -> page.append(section(endpoint)));
@@ -145,13 +145,12 @@ final class RestApiPage {
         operations.stream()
                 .filter(DescribedOperation::isHealthCheck)
                 .sorted(Comparator.comparingInt(DescribedOperation::healthCheckRank))
-                .forEach(
-                        check ->
-                                bySummary
-                                        .computeIfAbsent(
-                                                check.json().path("summary").asText(),
-                                                _ -> new ArrayList<>())
-                                        .add(check));
+                .forEach(check ->
+                        bySummary
+                                .computeIfAbsent(
+                                        check.json().path("summary").asString(""),
+                                        _ -> new ArrayList<>())
+                                .add(check));
         StringBuilder text = new StringBuilder();
         Map<String, String> parameters = new TreeMap<>();
         Set<String> notes = new LinkedHashSet<>();
@@ -159,7 +158,7 @@ final class RestApiPage {
             JsonNode check = equivalent.getFirst().json();
             List<String> names = new ArrayList<>();
             for (JsonNode parameter : check.path("parameters")) {
-                String name = code(parameter.path("name").asText());
+                String name = code(parameter.path("name").asString(""));
                 names.add(name);
                 // A check may add a sentence to the common description of a parameter.
                 parameters.merge(
@@ -176,7 +175,9 @@ final class RestApiPage {
                             equivalent.stream()
                                     .map(operation -> code(operation.path()))
                                     .collect(Collectors.joining(", ")),
-                            check.path("summary").asText().replaceAll("^Checks whether |\\.$", ""),
+                            check.path("summary")
+                                    .asString("")
+                                    .replaceAll("^Checks whether |\\.$", ""),
                             String.join(", ", names),
                             body(check.at("/responses/200"))));
         }
@@ -200,10 +201,10 @@ final class RestApiPage {
             for (JsonNode parameter : json.path("parameters")) {
                 text.append(
                         row(
-                                code(parameter.path("name").asText()),
-                                parameter.path("in").asText(),
+                                code(parameter.path("name").asString("")),
+                                parameter.path("in").asString(""),
                                 type(parameter.path("schema")),
-                                parameter.path("required").asBoolean() ? "yes" : "",
+                                parameter.path("required").asBoolean(false) ? "yes" : "",
                                 sentence(parameter.path("description"))));
             }
         }
@@ -212,9 +213,8 @@ final class RestApiPage {
         Map<String, JsonNode> responses = new TreeMap<>();
         json.path("responses").forEachEntry(responses::put);
         responses.remove("default");
-        responses.forEach(
-                (status, response) ->
-                        text.append(row(status, body(response), outcome(status, response))));
+        responses.forEach((status, response) ->
+                text.append(row(status, body(response), outcome(status, response))));
         return text.toString();
     }
 
@@ -226,7 +226,7 @@ final class RestApiPage {
                         "The request body (%s) is %s."
                                 .formatted(
                                         body(request),
-                                        request.path("required").asBoolean()
+                                        request.path("required").asBoolean(false)
                                                 ? "required"
                                                 : "optional"))
                 + SchemaMarkdown.fields(resolve(request.at("/content/application~1json/schema")));
@@ -236,7 +236,7 @@ final class RestApiPage {
     /// description from the method's name, which is of no use to a reader.
     private String outcome(String status, JsonNode response) {
         JsonNode description = resolve(response).path("description");
-        if (!description.asText().endsWith(" " + status + " response")) {
+        if (!description.asString("").endsWith(" " + status + " response")) {
             return sentence(description);
         }
         return status.equals("202") ? "The request was accepted." : "The request succeeded.";
@@ -271,6 +271,6 @@ final class RestApiPage {
     }
 
     private JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? document.at(node.path("$ref").asString("").substring(1)) : node;
     }
 }

@@ -1,11 +1,11 @@
 package io.tamada.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Renders the JSON schemas and the descriptions of an OpenAPI document as Markdown.
 final class SchemaMarkdown {
@@ -33,7 +33,7 @@ final class SchemaMarkdown {
             return "";
         }
         List<String> required =
-                schema.path("required").valueStream().map(JsonNode::asText).toList();
+                schema.path("required").valueStream().map(JsonNode::asString).toList();
         StringBuilder text =
                 new StringBuilder(
                         "\n| field | type | required | description |\n|---|---|---|---|\n");
@@ -51,13 +51,13 @@ final class SchemaMarkdown {
     /// Returns a short phrase for a schema, with links to the named schemas in it.
     static String type(JsonNode schema) {
         if (schema.has("$ref")) {
-            String reference = schema.path("$ref").asText();
+            String reference = schema.path("$ref").asString("");
             return link(reference.substring(reference.lastIndexOf('/') + 1));
         }
         if (schema.has("enum")) {
             return schema.path("enum")
                     .valueStream()
-                    .map(value -> code(value.asText()))
+                    .map(value -> code(value.asString("")))
                     .collect(Collectors.joining(" or "));
         }
         for (String keyword : List.of("oneOf", "anyOf", "allOf")) {
@@ -67,7 +67,7 @@ final class SchemaMarkdown {
         }
         JsonNode names = schema.path("type");
         return (names.isArray() ? names.valueStream() : Stream.of(names))
-                .map(name -> type(name.asText(), schema))
+                .map(name -> type(name.asString(""), schema))
                 .collect(Collectors.joining(" or "));
     }
 
@@ -81,7 +81,7 @@ final class SchemaMarkdown {
                             : "array of " + type(schema.path("items"));
             case "object" -> values.isEmpty() ? "object" : "map of " + type(values);
             case "string" ->
-                    schema.path("format").asText().equals("date-time") ? "timestamp" : name;
+                    schema.path("format").asString("").equals("date-time") ? "timestamp" : name;
             default -> name;
         };
     }
@@ -108,7 +108,7 @@ final class SchemaMarkdown {
 
     /// Converts a comment of the sources to one line that begins with a capital letter.
     static String sentence(JsonNode description) {
-        String text = description.asText().strip().replaceAll("\\s+", " ");
+        String text = description.asString("").strip().replaceAll("\\s+", " ");
         boolean keepsCase = text.isEmpty() || text.matches("(etcd|true|false|null)\\b.*");
         return keepsCase ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }

@@ -93,11 +93,10 @@ class SettingsDocumentTest {
     void everyDescriptionConsistsOfSentences() {
         for (SettingsSchema schema : List.of(NodeSchema.schema(), ClusterSettings.schema())) {
             assertThat(schema.settings())
-                    .allSatisfy(
-                            setting ->
-                                    assertThat(setting.description())
-                                            .as(setting.key())
-                                            .matches("[A-Z][^|]+\\."));
+                    .allSatisfy(setting ->
+                            assertThat(setting.description())
+                                    .as(setting.key())
+                                    .matches("[A-Z][^|]+\\."));
         }
     }
 
@@ -112,17 +111,16 @@ class SettingsDocumentTest {
                     .add(setting);
         }
         StringBuilder text = new StringBuilder();
-        sections.forEach(
-                (section, settings) -> {
-                    boolean inFile = settings.getFirst().scope() == SettingScope.NODE;
-                    text.append("\n### ").append(section.isEmpty() ? "Top level" : code(section));
-                    text.append(inFile ? " in the file" : " in the dynamic configuration");
-                    text.append("\n\n| key | type | default | ");
-                    text.append(inFile ? "variable | takes effect" : "takes effect | protected");
-                    text.append(" | description |\n|---|---|---|---|---|---|\n");
-                    settings.sort(Comparator.comparing(SettingDefinition::key));
-                    settings.forEach(setting -> text.append(row(schema, setting)));
-                });
+        sections.forEach((section, settings) -> {
+            boolean inFile = settings.getFirst().scope() == SettingScope.NODE;
+            text.append("\n### ").append(section.isEmpty() ? "Top level" : code(section));
+            text.append(inFile ? " in the file" : " in the dynamic configuration");
+            text.append("\n\n| key | type | default | ");
+            text.append(inFile ? "variable | takes effect" : "takes effect | protected");
+            text.append(" | description |\n|---|---|---|---|---|---|\n");
+            settings.sort(Comparator.comparing(SettingDefinition::key));
+            settings.forEach(setting -> text.append(row(schema, setting)));
+        });
         return text.toString();
     }
 

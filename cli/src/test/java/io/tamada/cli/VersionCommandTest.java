@@ -2,13 +2,13 @@ package io.tamada.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import org.junit.jupiter.api.Test;
 
 class VersionCommandTest {
 
     private static String versions(String status) throws Exception {
-        return VersionCommand.versions(new ObjectMapper().readTree(status));
+        return VersionCommand.versions(Json.MAPPER.readTree(status));
     }
 
     @Test

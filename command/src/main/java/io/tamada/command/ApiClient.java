@@ -1,12 +1,12 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// Calls the endpoints under `/v1` with typed request and response records.
 public final class ApiClient {
@@ -54,15 +54,15 @@ public final class ApiClient {
         try {
             JsonNode json = ApiJson.MAPPER.readTree(answer.text());
             if (!answer.isSuccess()) {
-                return json.path("code").isTextual() && json.path("detail").isTextual()
+                return json.path("code").isString() && json.path("detail").isString()
                         ? new ApiResult.Rejected<>(ApiJson.MAPPER.treeToValue(json, Problem.class))
                         : null;
             }
             // Patroni answers a GET request for an unknown path with its status document.
-            return json.isContainerNode() && !json.path("patroni").has("scope")
+            return json.isContainer() && !json.path("patroni").has("scope")
                     ? new ApiResult.Succeeded<>(ApiJson.MAPPER.treeToValue(json, type))
                     : null;
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return null;
         }
     }

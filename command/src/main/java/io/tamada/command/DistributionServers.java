@@ -39,10 +39,9 @@ public final class DistributionServers {
         String samePort = "(?m)^\\s*port\\s*=?\\s*'?" + agent.listen().port() + "\\b";
         try (Stream<Path> found = Files.walk(all, 2)) {
             return found.filter(DistributionServers::startsAtBoot)
-                    .filter(
-                            one ->
-                                    one.equals(agent.configDirectory())
-                                            || has(one.resolve("postgresql.conf"), samePort))
+                    .filter(one ->
+                            one.equals(agent.configDirectory())
+                                    || has(one.resolve("postgresql.conf"), samePort))
                     .map(DistributionServers::startFile)
                     .toList();
         } catch (IOException | UncheckedIOException otherDistribution) {

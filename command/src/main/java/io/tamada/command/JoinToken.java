@@ -78,7 +78,7 @@ public final class JoinToken {
         }
         Map<String, String> variables = new TreeMap<>();
         ApiJson.parse(new String(plain, StandardCharsets.UTF_8))
-                .forEachEntry((name, value) -> variables.put(name, value.asText()));
+                .forEachEntry((name, value) -> variables.put(name, value.asString("")));
         return variables;
     }
 }

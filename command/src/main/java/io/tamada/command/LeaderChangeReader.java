@@ -1,6 +1,5 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Finds out for a command whether a failover or switchover is in progress.
 public final class LeaderChangeReader {
@@ -78,12 +78,12 @@ public final class LeaderChangeReader {
 
     /// @param why the member's response to `GET /why`, whose times are of one clock.
     static boolean keepsDeclining(@Nullable JsonNode why) {
-        if (why == null || !TermCauses.declinesLock(why.at("/decision/rule").asText())) {
+        if (why == null || !TermCauses.declinesLock(why.at("/decision/rule").asString(""))) {
             return false;
         }
         try {
-            Instant since = Instant.parse(why.at("/decision/since").asText());
-            return !Instant.parse(why.path("time").asText())
+            Instant since = Instant.parse(why.at("/decision/since").asString(""));
+            return !Instant.parse(why.path("time").asString(""))
                     .isBefore(since.plus(LeaderChangeDetector.ELECTION_TIMEOUT));
         } catch (DateTimeException _) {
             return false;
@@ -103,7 +103,8 @@ public final class LeaderChangeReader {
                         answer.status() == 0 ? Set.of(leader.name().value()) : Set.of())
                 .withLeaderShutsDown(
                         status != null
-                                && TermCauses.isShutdown(status.at("/tamada/rule/code").asText()));
+                                && TermCauses.isShutdown(
+                                        status.at("/tamada/rule/code").asString("")));
     }
 
     /// @param terms the recorded terms, the newest last.

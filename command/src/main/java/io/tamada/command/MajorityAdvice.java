@@ -16,7 +16,8 @@ public final class MajorityAdvice {
             This node cannot reach a majority of the etcd voters. Without a majority there is no automatic failover.
             If the nodes are running, etcd may only be overloaded or electing a leader, so try again first. tamada doctor shows the details.
             Start the missing nodes, or make sure that they are powered off and run on one remaining node: tamada node recover-etcd
-            A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.""";
+            A node that is only unreachable may still accept writes; recovering etcd then causes a split brain.\
+            """;
 
     private static final String LONE_HINT =
             "etcd has no member on another node, so it is overloaded, starting or stopped here; try again, and check that the agent is running and that its disk has free space";
@@ -24,7 +25,8 @@ public final class MajorityAdvice {
     private static final String LONE_TEXT =
             """
             etcd has no member on another node, so it is overloaded, starting or stopped here.
-            Try again, and check that the agent is running and that its disk has free space. tamada doctor shows the details.""";
+            Try again, and check that the agent is running and that its disk has free space. tamada doctor shows the details.\
+            """;
 
     private MajorityAdvice() {}
 

@@ -1,6 +1,5 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.DcsSettings;
 import io.tamada.config.mapping.SettingsMapping;
@@ -27,6 +26,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Sends requests to the REST API of the members.
 public final class MemberApi {

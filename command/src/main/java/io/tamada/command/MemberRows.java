@@ -1,6 +1,5 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Formats the members of one cluster as a table with patronictl's columns and terms.
 public record MemberRows(String scope, ClusterView view) {
@@ -141,8 +141,8 @@ public record MemberRows(String scope, ClusterView view) {
         if (plan == null) {
             return "";
         }
-        String version = plan.path("postgres_version").asText("");
-        return plan.path("schedule").asText("")
+        String version = plan.path("postgres_version").asString("");
+        return plan.path("schedule").asString("")
                 + (version.isEmpty() ? "" : " if version < " + version);
     }
 
@@ -296,13 +296,12 @@ public record MemberRows(String scope, ClusterView view) {
                     .append('\n');
         }
         AbsentMembers.of(view, List.of(), Instant.now())
-                .forEach(
-                        (name, left) ->
-                                text.append(" Missing member: ")
-                                        .append(name)
-                                        .append(", ")
-                                        .append(left)
-                                        .append('\n'));
+                .forEach((name, left) ->
+                        text.append(" Missing member: ")
+                                .append(name)
+                                .append(", ")
+                                .append(left)
+                                .append('\n'));
         FailoverRequest request = view.failover();
         if (request != null && request.scheduledAt() != null) {
             text.append(" Switchover scheduled at: ").append(request.scheduledAt()).append('\n');

@@ -1,6 +1,5 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Describes a cluster while etcd is unavailable. The only sources are then the member list that an
 /// agent has recorded next to its data directory and the responses of those members.
@@ -98,7 +98,7 @@ public final class MembersWithoutDcs {
         String newest = "";
         for (JsonNode answer : reported.values()) {
             JsonNode shown = answer.path("leaders");
-            String last = shown.path(shown.size() - 1).at("/began/at").asText();
+            String last = shown.path(shown.size() - 1).at("/began/at").asString("");
             if (longest == null || newest.compareTo(last) < 0) {
                 longest = shown;
                 newest = last;
@@ -109,9 +109,9 @@ public final class MembersWithoutDcs {
             for (JsonNode term : longest) {
                 terms.add(
                         new LeaderTerm(
-                                new MemberName(term.path("leader").asText()),
+                                new MemberName(term.path("leader").asString("")),
                                 terms.size() + 1,
-                                term.path("timeline").asInt(),
+                                term.path("timeline").asInt(0),
                                 transition(term.path("began")),
                                 term.has("ended") ? transition(term.path("ended")) : null));
             }
@@ -121,20 +121,20 @@ public final class MembersWithoutDcs {
 
     private static LeaderTerm.Transition transition(JsonNode json) {
         return new LeaderTerm.Transition(
-                json.path("at").asText(),
-                json.path("rule").asText(),
-                json.path("sentence").asText(),
-                json.path("because").asText());
+                json.path("at").asString(""),
+                json.path("rule").asString(""),
+                json.path("sentence").asString(""),
+                json.path("because").asString(""));
     }
 
     private static @Nullable LeaderKey leader(Map<String, JsonNode> reported) {
         String leader = "";
         for (Map.Entry<String, JsonNode> answer : new TreeMap<>(reported).entrySet()) {
-            if (answer.getValue().path("leads").asBoolean()) {
+            if (answer.getValue().path("leads").asBoolean(false)) {
                 leader = answer.getKey();
                 break;
             }
-            leader = leader.isEmpty() ? answer.getValue().path("leader").asText() : leader;
+            leader = leader.isEmpty() ? answer.getValue().path("leader").asString("") : leader;
         }
         if (leader.isEmpty()) {
             return null;

@@ -1,10 +1,7 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.tamada.config.YamlText;
+import io.tamada.platform.json.Json;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -16,6 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /// The output formats for rows. Formats that label each cell can omit empty cells.
 public enum OutputFormat {
@@ -58,7 +58,7 @@ public enum OutputFormat {
     }
 
     private static final ObjectMapper MAPPER =
-            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+            Json.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
     public boolean isForPeople() {
         return this == PRETTY || this == TOPOLOGY;
@@ -136,7 +136,7 @@ public enum OutputFormat {
     private static String leaf(Object value) {
         try {
             return MAPPER.writeValueAsString(value);
-        } catch (JsonProcessingException impossible) {
+        } catch (JacksonException impossible) {
             throw new IllegalStateException(impossible);
         }
     }

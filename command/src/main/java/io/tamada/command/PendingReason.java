@@ -16,16 +16,14 @@ final class PendingReason {
     static String text(PendingRestart restart, boolean forPeople) {
         List<String> lines = new ArrayList<>();
         restart.changes()
-                .forEach(
-                        (name, change) -> {
-                            String line =
-                                    "%s: %s->%s"
-                                            .formatted(name, change.oldValue(), change.newValue());
-                            lines.add(
-                                    forPeople && line.length() > LONGEST
-                                            ? name + ": [hidden - too long]"
-                                            : line);
-                        });
+                .forEach((name, change) -> {
+                    String line =
+                            "%s: %s->%s".formatted(name, change.oldValue(), change.newValue());
+                    lines.add(
+                            forPeople && line.length() > LONGEST
+                                    ? name + ": [hidden - too long]"
+                                    : line);
+                });
         return String.join("\n", lines);
     }
 }

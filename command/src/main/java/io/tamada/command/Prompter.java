@@ -66,10 +66,9 @@ public final class Prompter {
     private String secretWithoutConsole(String question) throws DcsOptions.CommandException {
         // The hook restores the echo after Ctrl-C.
         Thread restore =
-                new Thread(
-                        () -> {
-                            var _ = TerminalEcho.set(true);
-                        });
+                new Thread(() -> {
+                    var _ = TerminalEcho.set(true);
+                });
         Runtime.getRuntime().addShutdownHook(restore);
         try {
             System.err.print(question + ": ");

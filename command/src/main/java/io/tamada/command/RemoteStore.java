@@ -78,11 +78,10 @@ public record RemoteStore(DcsSettings settings) implements EtcdKv {
                                 result.apply(
                                         new Header(read.clusterId(), 0, read.revision(), 0),
                                         read.results().stream()
-                                                .map(
-                                                        keys ->
-                                                                keys.stream()
-                                                                        .map(RemoteStore::decode)
-                                                                        .toList())
+                                                .map(keys ->
+                                                        keys.stream()
+                                                                .map(RemoteStore::decode)
+                                                                .toList())
                                                 .toList()));
                 case ApiResult.Rejected<StoreReadResponse>(Problem problem) ->
                         new KvResult.NotApplied<>(

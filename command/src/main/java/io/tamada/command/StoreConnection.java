@@ -45,11 +45,10 @@ public record StoreConnection(EtcdKv kv, @Nullable EtcdConnection etcd, boolean 
             var borrowed = new StoreConnection(own.kv(), own.etcd(), true);
             var _ =
                     ScopedValue.where(SHARED, new SharedConnection(settings, borrowed))
-                            .call(
-                                    () -> {
-                                        work.run();
-                                        return true;
-                                    });
+                            .call(() -> {
+                                work.run();
+                                return true;
+                            });
         }
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.config.DcsSettings;
 import io.tamada.core.cluster.ConfigChange;
@@ -9,6 +8,7 @@ import io.tamada.core.port.ControlStore;
 import io.tamada.rest.control.JsonBody;
 import java.time.Duration;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Changes the dynamic configuration directly in etcd, for commands that cannot ask an agent.
 public final class StoredConfigEdit {

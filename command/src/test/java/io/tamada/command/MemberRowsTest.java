@@ -147,7 +147,8 @@ class MemberRowsTest {
                                         {"state": "running", "pending_restart_reason":
                                          {"max_connections": {"old_value": "100", "new_value": "101"},
                                           "shared_preload_libraries": {"old_value": "one,two,three,four,five",
-                                                                       "new_value": "one"}}}""")));
+                                                                       "new_value": "one"}}}\
+                                        """)));
 
         assertThat(rows.write(OutputFormat.PRETTY, false))
                 .contains(

@@ -1,17 +1,17 @@
 package io.tamada.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.Warnings;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingsSchema;
 import io.tamada.postgres.hooks.Scripts;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// Validates a dynamic configuration, such as `bootstrap.dcs`, against [ClusterSettings]. The
 /// values are checked by the codec that later reads them from etcd, and are not changed here.
@@ -77,9 +77,9 @@ final class DynamicCheck {
                     }
                 };
         try {
-            String json = new ObjectMapper().writeValueAsString(YamlValue.plainMap(section.tree()));
+            String json = Json.MAPPER.writeValueAsString(YamlValue.plainMap(section.tree()));
             return ClusterConfigCodec.decode(Bytes.utf8(json), wrong);
-        } catch (JsonProcessingException impossible) {
+        } catch (JacksonException impossible) {
             throw new IllegalStateException("cannot write scalar values as JSON", impossible);
         }
     }

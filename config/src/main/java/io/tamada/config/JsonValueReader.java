@@ -1,15 +1,15 @@
 package io.tamada.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.json.BoundedJson;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.ObjectMapper;
 
 /// Reads the dynamic configuration into the values of a YAML document. [YamlReader] accepts JSON
 /// too, but needs several times as much memory for it.
@@ -25,13 +25,13 @@ final class JsonValueReader {
             return parser.nextToken() == JsonToken.START_OBJECT
                     ? mapping(parser, origin(parser))
                     : null;
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             return null;
         }
     }
 
-    private static YamlValue value(JsonParser parser, Origin origin) throws IOException {
-        if (parser.getParsingContext().getNestingDepth() > YamlReader.MAXIMUM_DEPTH) {
+    private static YamlValue value(JsonParser parser, Origin origin) {
+        if (parser.streamReadContext().getNestingDepth() > YamlReader.MAXIMUM_DEPTH) {
             parser.skipChildren();
             return new YamlValue.Scalar(origin, null, "");
         } else if (parser.hasToken(JsonToken.START_OBJECT)) {
@@ -43,16 +43,16 @@ final class JsonValueReader {
             }
             return new YamlValue.Listing(origin, items);
         }
-        String text = parser.getText();
+        String text = parser.getString();
         return new YamlValue.Scalar(
                 origin,
                 parser.hasToken(JsonToken.VALUE_STRING) ? text : Yaml11.resolve(text),
                 text);
     }
 
-    private static YamlValue.Mapping mapping(JsonParser parser, Origin origin) throws IOException {
+    private static YamlValue.Mapping mapping(JsonParser parser, Origin origin) {
         Map<String, YamlValue> entries = new LinkedHashMap<>();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             Origin here = origin(parser);
             var _ = parser.nextToken();
             entries.put(name, value(parser, here));

@@ -44,14 +44,12 @@ final class KnownKeys {
     /// Finds the key in another section. A subsection is preferred, and then the shortest path.
     private @Nullable String elsewhere(String section, String key, YamlValue value) {
         List<String> found = new ArrayList<>();
-        sections.forEach(
-                (other, keys) -> {
-                    boolean fits =
-                            value instanceof YamlValue.Scalar || !other.endsWith(".bin_name");
-                    if (fits && !other.equals(section) && keys.contains(key)) {
-                        found.add(SettingsSchema.key(other, key));
-                    }
-                });
+        sections.forEach((other, keys) -> {
+            boolean fits = value instanceof YamlValue.Scalar || !other.endsWith(".bin_name");
+            if (fits && !other.equals(section) && keys.contains(key)) {
+                found.add(SettingsSchema.key(other, key));
+            }
+        });
         String best = null;
         for (String candidate : found) {
             if (best == null || rank(section, candidate) < rank(section, best)) {

@@ -12,6 +12,7 @@ import java.util.Locale;
 ///
 /// @param connectionParameters the parameters of libpq that are passed on as they are written,
 ///     including `sslmode`.
+@SuppressWarnings("InvalidParam")
 record LoginSchema(
         String role,
         SettingDefinition<String> username,

@@ -120,9 +120,9 @@ public final class NodeSchema {
                 .takesEffect(SettingEffect.NONE)
                 .describedAs(
                         """
-                            Tamada accepts and ignores this setting of Patroni. Use
-                            `ctl.authentication`.
-                            """);
+                        Tamada accepts and ignores this setting of Patroni. Use
+                        `ctl.authentication`.
+                        """);
         CATALOG.declare("ctl.authentication.username", SettingType.NAME)
                 .withDerivedDefault("`restapi.authentication.username`")
                 .takesEffect(SettingEffect.COMMAND)

@@ -203,12 +203,11 @@ final class PostgresqlReader {
 
     private static SortedMap<String, String> texts(Map<String, YamlValue.Scalar> written) {
         SortedMap<String, String> texts = new TreeMap<>();
-        written.forEach(
-                (name, value) -> {
-                    if (value.value() != null) {
-                        texts.put(name, ParameterCheck.text(value));
-                    }
-                });
+        written.forEach((name, value) -> {
+            if (value.value() != null) {
+                texts.put(name, ParameterCheck.text(value));
+            }
+        });
         return texts;
     }
 

@@ -129,12 +129,11 @@ public record PostgresqlSettings(
     /// @param remote the upstream of a standby cluster; null for any other cluster.
     public PostgresSection over(PostgresSection dynamic, @Nullable RemoteSource remote) {
         SortedMap<String, String> merged = new TreeMap<>(dynamic.parameters());
-        parameters.forEach(
-                (name, value) -> {
-                    if (!CLUSTER_WIDE.contains(name)) {
-                        merged.put(name, value);
-                    }
-                });
+        parameters.forEach((name, value) -> {
+            if (!CLUSTER_WIDE.contains(name)) {
+                merged.put(name, value);
+            }
+        });
         return dynamic.with()
                 .usePgRewind(either(overrides.usePgRewind(), dynamic.usePgRewind()))
                 .removeDataDirectoryOnRewindFailure(
@@ -160,12 +159,11 @@ public record PostgresqlSettings(
     private static SettingsByRole withoutClusterWide(SettingsByRole dynamic) {
         Map<ConfiguredRole, Map<String, String>> kept = new TreeMap<>();
         dynamic.parameters()
-                .forEach(
-                        (role, values) -> {
-                            Map<String, String> own = new TreeMap<>(values);
-                            own.keySet().removeAll(CLUSTER_WIDE);
-                            kept.put(role, own);
-                        });
+                .forEach((role, values) -> {
+                    Map<String, String> own = new TreeMap<>(values);
+                    own.keySet().removeAll(CLUSTER_WIDE);
+                    kept.put(role, own);
+                });
         return new SettingsByRole(kept, dynamic.hba(), dynamic.ident());
     }
 

@@ -162,9 +162,9 @@ final class RestSchema {
                 .variable("PATRONI_RESTAPI_SERVER_TOKENS")
                 .describedAs(
                         """
-                            Tamada accepts and ignores this setting of Patroni. Responses have no
-                            `Server` header.
-                            """);
+                        Tamada accepts and ignores this setting of Patroni. Responses have no
+                        `Server` header.
+                        """);
         CATALOG.declare("restapi.thread_pool_size", SettingType.integerFrom(0))
                 .takesEffect(SettingEffect.NONE)
                 .describedAs("Tamada accepts and ignores this setting of Patroni.");

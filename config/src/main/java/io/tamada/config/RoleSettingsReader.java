@@ -24,46 +24,43 @@ final class RoleSettingsReader {
 
     static Map<ConfiguredRole, Map<String, String>> parameters(Section section) {
         Map<ConfiguredRole, Map<String, String>> found = new EnumMap<>(ConfiguredRole.class);
-        ClusterSettings.PARAMETERS_BY_ROLE.forEach(
-                (role, setting) -> {
-                    if (section.has(setting)) {
-                        found.put(role, parameters(section, setting));
-                    }
-                });
+        ClusterSettings.PARAMETERS_BY_ROLE.forEach((role, setting) -> {
+            if (section.has(setting)) {
+                found.put(role, parameters(section, setting));
+            }
+        });
         return found;
     }
 
     private static Map<String, String> parameters(Section section, SettingDefinition<?> setting) {
         Map<String, String> values = new TreeMap<>();
         section.scalars(setting)
-                .forEach(
-                        (written, value) -> {
-                            String key = section.key(setting.name() + "." + written);
-                            String name = written.toLowerCase(Locale.ROOT);
-                            if (PostgresqlSettings.CLUSTER_WIDE.contains(name)) {
-                                section.problems()
-                                        .warning(
-                                                value.origin(),
-                                                key,
-                                                "ignored, because it must be the same in all roles");
-                            } else if (ParameterCheck.checkName(section, key, written, value)
-                                    && value.value() != null) {
-                                values.put(name, ParameterCheck.text(value));
-                            }
-                        });
+                .forEach((written, value) -> {
+                    String key = section.key(setting.name() + "." + written);
+                    String name = written.toLowerCase(Locale.ROOT);
+                    if (PostgresqlSettings.CLUSTER_WIDE.contains(name)) {
+                        section.problems()
+                                .warning(
+                                        value.origin(),
+                                        key,
+                                        "ignored, because it must be the same in all roles");
+                    } else if (ParameterCheck.checkName(section, key, written, value)
+                            && value.value() != null) {
+                        values.put(name, ParameterCheck.text(value));
+                    }
+                });
         return values;
     }
 
     private static Map<ConfiguredRole, List<String>> lines(
             Section section, Map<ConfiguredRole, SettingDefinition<List<String>>> settings) {
         Map<ConfiguredRole, List<String>> found = new EnumMap<>(ConfiguredRole.class);
-        settings.forEach(
-                (role, setting) -> {
-                    List<String> lines = section.find(setting);
-                    if (lines != null) {
-                        found.put(role, lines);
-                    }
-                });
+        settings.forEach((role, setting) -> {
+            List<String> lines = section.find(setting);
+            if (lines != null) {
+                found.put(role, lines);
+            }
+        });
         return found;
     }
 }

@@ -1,10 +1,7 @@
 package io.tamada.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The passwords that `tamada rotate` has set. They override those of the configuration file, which
 /// the agent may not write. Each member keeps them in its state directory, because it needs them
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 public record RotatedPasswords(Map<RotatedAccount, RotatedPassword> byAccount) {
 
     public static final RotatedPasswords NONE = new RotatedPasswords(Map.of());
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// @param generation increases with every change of this account's entry.
     /// @param other the next or the previous password during a rotation. The REST API also accepts
@@ -82,45 +81,44 @@ public record RotatedPasswords(Map<RotatedAccount, RotatedPassword> byAccount) {
             if (!Files.isReadable(file)) {
                 return NONE;
             }
-            JsonNode json = JSON.readTree(Files.readAllBytes(file));
+            JsonNode json = Json.MAPPER.readTree(Files.readAllBytes(file));
             for (RotatedAccount account : RotatedAccount.values()) {
                 JsonNode entry = json.path(account.label());
-                if (entry.path("password").isTextual()) {
+                if (entry.path("password").isString()) {
                     all.put(
                             account,
                             new RotatedPassword(
-                                    entry.path("generation").asLong(),
-                                    new Secret(entry.path("password").asText()),
+                                    entry.path("generation").asLong(0),
+                                    new Secret(entry.path("password").asString("")),
                                     entry.hasNonNull("other")
-                                            ? new Secret(entry.path("other").asText())
+                                            ? new Secret(entry.path("other").asString(""))
                                             : null,
                                     entry.path("replaces")
                                             .valueStream()
-                                            .map(JsonNode::asText)
+                                            .map(item -> item.asString(""))
                                             .collect(Collectors.toSet())));
                 }
             }
-        } catch (IOException _) {
+        } catch (IOException | JacksonException _) {
             return NONE;
         }
         return new RotatedPasswords(all);
     }
 
     public void write(Path dataDirectory) throws IOException {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = Json.MAPPER.createObjectNode();
         new TreeMap<>(byAccount)
-                .forEach(
-                        (account, rotated) -> {
-                            ObjectNode entry =
-                                    json.putObject(account.label())
-                                            .put("generation", rotated.generation())
-                                            .put("password", rotated.password().reveal());
-                            if (rotated.other() != null) {
-                                entry.put("other", rotated.other().reveal());
-                            }
-                            ArrayNode replaces = entry.putArray("replaces");
-                            new TreeSet<>(rotated.replaces()).forEach(replaces::add);
-                        });
+                .forEach((account, rotated) -> {
+                    ObjectNode entry =
+                            json.putObject(account.label())
+                                    .put("generation", rotated.generation())
+                                    .put("password", rotated.password().reveal());
+                    if (rotated.other() != null) {
+                        entry.put("other", rotated.other().reveal());
+                    }
+                    ArrayNode replaces = entry.putArray("replaces");
+                    new TreeSet<>(rotated.replaces()).forEach(replaces::add);
+                });
         var _ = DurableFiles.replace(file(dataDirectory), json + "\n");
     }
 }

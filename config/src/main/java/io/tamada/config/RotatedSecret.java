@@ -1,10 +1,7 @@
 package io.tamada.config;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +12,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The cluster secret that `tamada rotate secret` has set. It overrides that of the configuration
 /// file or the environment, which the agent cannot change. Each node keeps it in its state
@@ -31,8 +32,6 @@ public record RotatedSecret(
         Secret current,
         @Nullable Secret other,
         Set<String> replaces) {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     public enum SecretPhase {
         /// The nodes trust both CAs, and present certificates of the previous one.
@@ -80,35 +79,35 @@ public record RotatedSecret(
             return null;
         }
         try {
-            JsonNode json = JSON.readTree(Files.readAllBytes(file));
+            JsonNode json = Json.MAPPER.readTree(Files.readAllBytes(file));
             var rotated =
                     new RotatedSecret(
-                            json.path("generation").asLong(),
+                            json.path("generation").asLong(0),
                             SecretPhase.valueOf(
-                                    json.path("phase").asText().toUpperCase(Locale.ROOT)),
-                            new Secret(json.path("current").asText()),
+                                    json.path("phase").asString("").toUpperCase(Locale.ROOT)),
+                            new Secret(json.path("current").asString("")),
                             json.hasNonNull("other")
-                                    ? new Secret(json.path("other").asText())
+                                    ? new Secret(json.path("other").asString(""))
                                     : null,
                             json.path("replaces")
                                     .valueStream()
-                                    .map(JsonNode::asText)
+                                    .map(item -> item.asString(""))
                                     .collect(Collectors.toSet()));
             boolean isValid =
                     rotated.trusted().stream()
-                            .allMatch(
-                                    it ->
-                                            it.reveal().length()
-                                                    >= TamadaSettings.Node.MINIMUM_SECRET_LENGTH);
+                            .allMatch(it ->
+                                    it.reveal().length()
+                                            >= TamadaSettings.Node.MINIMUM_SECRET_LENGTH);
             return isValid && rotated.replaces().contains(digest(configured)) ? rotated : null;
-        } catch (IOException | IllegalArgumentException _) {
+        } catch (IOException | IllegalArgumentException | JacksonException _) {
             return null;
         }
     }
 
     public void write(Path dataDirectory) throws IOException {
         ObjectNode json =
-                JSON.createObjectNode()
+                Json.MAPPER
+                        .createObjectNode()
                         .put("generation", generation)
                         .put("phase", phase.label())
                         .put("current", current.reveal());

@@ -47,15 +47,14 @@ public final class SafeText {
     /// Returns the text on one line, with an escape sequence for each invisible character.
     static String printable(String text) {
         Matcher invisible = INVISIBLE.matcher(shortened(text));
-        return invisible.replaceAll(
-                found ->
-                        Matcher.quoteReplacement(
-                                switch (found.group()) {
-                                    case "\r" -> "\\r";
-                                    case "\n" -> "\\n";
-                                    case "\t" -> "\\t";
-                                    default -> "<U+%04X>".formatted(found.group().codePointAt(0));
-                                }));
+        return invisible.replaceAll(found ->
+                Matcher.quoteReplacement(
+                        switch (found.group()) {
+                            case "\r" -> "\\r";
+                            case "\n" -> "\\n";
+                            case "\t" -> "\\t";
+                            default -> "<U+%04X>".formatted(found.group().codePointAt(0));
+                        }));
     }
 
     private static String shortened(String text) {

@@ -77,14 +77,13 @@ final class ScriptsReader {
         SortedMap<String, ReplicaMethod> methods = new TreeMap<>();
         section.tree()
                 .entries()
-                .forEach(
-                        (name, value) -> {
-                            if (value instanceof YamlValue.Mapping mapping
-                                    && mapping.entries()
-                                            .containsKey(ClusterSettings.METHOD_COMMAND.name())) {
-                                methods.put(name, method(section, name));
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (value instanceof YamlValue.Mapping mapping
+                            && mapping.entries()
+                                    .containsKey(ClusterSettings.METHOD_COMMAND.name())) {
+                        methods.put(name, method(section, name));
+                    }
+                });
         return methods;
     }
 
@@ -129,12 +128,11 @@ final class ScriptsReader {
         }
         SortedMap<String, String> recovery = new TreeMap<>();
         own.scalars(BootstrapSchema.METHOD_RECOVERY_CONF)
-                .forEach(
-                        (name, value) -> {
-                            if (value.value() != null) {
-                                recovery.put(name, ParameterCheck.text(value));
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (value.value() != null) {
+                        recovery.put(name, ParameterCheck.text(value));
+                    }
+                });
         CustomBootstrap custom =
                 new CustomBootstrap(
                         command,

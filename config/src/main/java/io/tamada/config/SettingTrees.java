@@ -13,15 +13,14 @@ public final class SettingTrees {
     public static Map<String, Object> overlaid(Map<?, ?> base, Map<?, ?> over) {
         Map<String, Object> merged = new LinkedHashMap<>();
         base.forEach((key, value) -> merged.put(String.valueOf(key), value));
-        over.forEach(
-                (key, after) ->
-                        merged.compute(
-                                String.valueOf(key),
-                                (_, before) ->
-                                        before instanceof Map<?, ?> lower
-                                                        && after instanceof Map<?, ?> upper
-                                                ? overlaid(lower, upper)
-                                                : after));
+        over.forEach((key, after) ->
+                merged.compute(
+                        String.valueOf(key),
+                        (_, before) ->
+                                before instanceof Map<?, ?> lower
+                                                && after instanceof Map<?, ?> upper
+                                        ? overlaid(lower, upper)
+                                        : after));
         return merged;
     }
 

@@ -51,16 +51,15 @@ public final class YamlText {
         String indent = "  ".repeat(depth);
         if (value instanceof Map<?, ?> map) {
             ordered(map)
-                    .forEach(
-                            (key, item) -> {
-                                text.append(indent).append(scalar(key)).append(':');
-                                if (isEmptyOrScalar(item)) {
-                                    text.append(' ').append(flow(item)).append('\n');
-                                } else {
-                                    text.append('\n');
-                                    write(item, item instanceof List ? depth : depth + 1, text);
-                                }
-                            });
+                    .forEach((key, item) -> {
+                        text.append(indent).append(scalar(key)).append(':');
+                        if (isEmptyOrScalar(item)) {
+                            text.append(' ').append(flow(item)).append('\n');
+                        } else {
+                            text.append('\n');
+                            write(item, item instanceof List ? depth : depth + 1, text);
+                        }
+                    });
         } else if (value instanceof List<?> list) {
             for (Object item : list) {
                 StringBuilder inner = new StringBuilder();

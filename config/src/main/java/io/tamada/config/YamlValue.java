@@ -117,13 +117,12 @@ sealed interface YamlValue {
     static Map<String, Object> plainMap(Mapping mapping) {
         Map<String, Object> map = new LinkedHashMap<>();
         mapping.entries()
-                .forEach(
-                        (key, value) -> {
-                            Object plain = plain(value);
-                            if (plain != null) {
-                                map.put(key, plain);
-                            }
-                        });
+                .forEach((key, value) -> {
+                    Object plain = plain(value);
+                    if (plain != null) {
+                        map.put(key, plain);
+                    }
+                });
         return Collections.unmodifiableMap(map);
     }
 }

@@ -56,9 +56,8 @@ class DcsSettingsTest {
                         DcsSettings.DcsSettingsResult.Refused.class,
                         refused ->
                                 assertThat(refused.errors())
-                                        .anyMatch(
-                                                line ->
-                                                        line.contains("consul://h:8500")
-                                                                && line.contains("etcd3://")));
+                                        .anyMatch(line ->
+                                                line.contains("consul://h:8500")
+                                                        && line.contains("etcd3://")));
     }
 }

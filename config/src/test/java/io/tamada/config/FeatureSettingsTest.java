@@ -7,11 +7,11 @@ import static io.tamada.config.ExampleSettings.PORT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.codec.ExportFilter;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingType;
 import java.time.Duration;
@@ -66,8 +66,7 @@ class FeatureSettingsTest {
     @Test
     void aSecretIsNeverShown() throws Exception {
         AgentSettings settings = SettingsText.loaded(file("pin: abc123"));
-        var document =
-                new ObjectMapper().readTree("{\"tamada\":{\"example\":{\"pin\":\"abc123\"}}}");
+        var document = Json.MAPPER.readTree("{\"tamada\":{\"example\":{\"pin\":\"abc123\"}}}");
 
         assertThat(settings.values().find(PIN)).isEqualTo("abc123");
         assertThat(settings.toString()).doesNotContain("abc123");
@@ -77,11 +76,10 @@ class FeatureSettingsTest {
                 .doesNotContain("123");
         assertThat(ExportFilter.configuration(document, _ -> {}).toString())
                 .doesNotContain("abc123");
-        assertThatThrownBy(
-                        () ->
-                                SettingDefinition.cluster("tamada.pin", SettingType.TEXT)
-                                        .secret()
-                                        .describedAs("Sets the PIN."))
+        assertThatThrownBy(() ->
+                        SettingDefinition.cluster("tamada.pin", SettingType.TEXT)
+                                .secret()
+                                .describedAs("Sets the PIN."))
                 .hasMessageContaining("must be a node setting");
     }
 

@@ -2,10 +2,8 @@ package io.tamada.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.codec.ExportFilter;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingEffect;
 import io.tamada.platform.settings.SettingType;
@@ -14,11 +12,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Checks that the readers and [SettingsChange] do what the schema says about each setting.
 class NodeSchemaTest {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// A file in which no setting is without effect because another setting is missing.
     private static final String FILE =
@@ -53,7 +51,7 @@ class NodeSchemaTest {
             List.of("etcd", "restapi.auth", "postgresql.bin_name.postgres");
 
     @Test
-    void aReloadNoticesEveryChangeAndKnowsWhetherItNeedsARestart() throws JsonProcessingException {
+    void aReloadNoticesEveryChangeAndKnowsWhetherItNeedsARestart() throws JacksonException {
         AgentSettings running = SettingsText.loaded(FILE);
         for (SettingDefinition<?> setting : NodeSchema.schema().settings()) {
             boolean needsRestart = setting.effect() == SettingEffect.RESTART;
@@ -71,7 +69,7 @@ class NodeSchemaTest {
     }
 
     @Test
-    void aReportOmitsEverySecret() throws JsonProcessingException {
+    void aReportOmitsEverySecret() throws JacksonException {
         for (SettingDefinition<?> setting : NodeSchema.schema().settings()) {
             if (setting.isSecret()) {
                 assertThat(ExportFilter.configuration(fileWith(setting, TEXT), _ -> {}).toString())
@@ -82,15 +80,15 @@ class NodeSchemaTest {
     }
 
     private static ObjectNode fileWith(SettingDefinition<?> setting, Object value)
-            throws JsonProcessingException {
-        ObjectNode file = (ObjectNode) JSON.readTree(FILE);
+            throws JacksonException {
+        ObjectNode file = (ObjectNode) Json.MAPPER.readTree(FILE);
         List<String> path =
                 List.of(setting.key().replace(SettingsSchema.ANY_NAME, "own").split("\\.", -1));
         ObjectNode section = file;
         for (String name : path.subList(0, path.size() - 1)) {
             section = section.withObjectProperty(name);
         }
-        section.set(path.getLast(), JSON.valueToTree(value));
+        section.set(path.getLast(), Json.MAPPER.valueToTree(value));
         return file;
     }
 

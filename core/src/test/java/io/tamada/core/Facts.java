@@ -420,11 +420,10 @@ public final class Facts {
         }
 
         public ConfigBuilder times(int ttl, int loopWait, int retryTimeout) {
-            return with(
-                    c ->
-                            c.withTtl(Duration.ofSeconds(ttl))
-                                    .withLoopWait(Duration.ofSeconds(loopWait))
-                                    .withRetryTimeout(Duration.ofSeconds(retryTimeout)));
+            return with(c ->
+                    c.withTtl(Duration.ofSeconds(ttl))
+                            .withLoopWait(Duration.ofSeconds(loopWait))
+                            .withRetryTimeout(Duration.ofSeconds(retryTimeout)));
         }
 
         public ConfigBuilder preferredSites(String... sites) {
@@ -504,13 +503,10 @@ public final class Facts {
         }
 
         public ConfigBuilder rejoin(boolean rebuildStandby, long rebuildLag, int timeout) {
-            return with(
-                    c ->
-                            c.withRejoin(
-                                    new ClusterConfig.RejoinSettings(
-                                            rebuildStandby,
-                                            rebuildLag,
-                                            Duration.ofSeconds(timeout))));
+            return with(c ->
+                    c.withRejoin(
+                            new ClusterConfig.RejoinSettings(
+                                    rebuildStandby, rebuildLag, Duration.ofSeconds(timeout))));
         }
 
         public ConfigBuilder storageTimeout(int seconds) {

@@ -36,11 +36,10 @@ public final class DeadLeaderRelease {
                 new LeaderTerm.Transition(
                         IsoTimestamp.utc(Instant.now()), GUARD, GUARD_RELEASED, "");
         List<LeaderTerm> terms = new ArrayList<>(seen.all());
-        terms.replaceAll(
-                term ->
-                        term.epoch() == epoch && term.leader().equals(key.name())
-                                ? term.withEnded(end)
-                                : term);
+        terms.replaceAll(term ->
+                term.epoch() == epoch && term.leader().equals(key.name())
+                        ? term.withEnded(end)
+                        : term);
         if (!terms.equals(seen.all())) {
             var _ = store.writeLeaderTerms(terms, seen.revision(), epoch, timeout);
         }

@@ -26,7 +26,7 @@ public final class DnsRecords {
     /// @param type such as `SRV`.
     /// @return the records as texts; none when there is no such name.
     /// @throws NamingException when no answer is to be had.
-    @SuppressWarnings({"JdkObsolete", "BanJNDI"})
+    @SuppressWarnings({"JdkObsolete", "BanJNDI", "MixedMutabilityReturnType"})
     public static List<String> of(@Nullable String resolver, String name, String type)
             throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>();

@@ -217,10 +217,8 @@ public final class PatroniControlStore implements ControlStore {
             case KvResult.Answered<RangeResult>(RangeResult answer) ->
                     new KvResult.Answered<>(
                             answer.kvs().stream()
-                                    .map(
-                                            key ->
-                                                    new StoredEvents(
-                                                            key.value().text(), key.modRevision()))
+                                    .map(key ->
+                                            new StoredEvents(key.value().text(), key.modRevision()))
                                     .findFirst()
                                     .orElse(new StoredEvents("", 0)));
             case KvResult.NotApplied<RangeResult>(var cause, String reason) ->

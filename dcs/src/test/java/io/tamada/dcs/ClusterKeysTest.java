@@ -22,7 +22,8 @@ class ClusterKeysTest {
                 "members/b",
                 """
                 {"conn_url": "postgres://b/postgres", "api_url": "http://b/patroni",
-                 "state": "%s", "role": "%s", "replication_state": "%s"}"""
+                 "state": "%s", "role": "%s", "replication_state": "%s"}\
+                """
                         .formatted(state, role, replication));
     }
 

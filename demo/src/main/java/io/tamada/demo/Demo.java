@@ -69,6 +69,7 @@ final class Demo {
 
     /// Returns the command for `tamada`. It uses the launcher that started this process or,
     /// without one, the Java command line of this process up to and including the main class.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> ownProgram() throws DemoFailure {
         String launcher = System.getProperty(LAUNCHER);
         if (launcher != null) {

@@ -1,7 +1,5 @@
 package io.tamada.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.platform.http.WebClient;
 import io.tamada.platform.http.WebRequest;
 import io.tamada.rest.api.ApiJson;
@@ -12,6 +10,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Polls `GET /v1/backups` on its own thread, and describes the state of the demo's repository.
 final class DemoBackups implements AutoCloseable {
@@ -39,7 +40,7 @@ final class DemoBackups implements AutoCloseable {
     }
 
     boolean isRecoverable() {
-        return latest.path("recoverable").asBoolean();
+        return latest.path("recoverable").asBoolean(false);
     }
 
     /// Returns the line for the status block.
@@ -54,12 +55,12 @@ final class DemoBackups implements AutoCloseable {
         return "  backups: %d   restorable: %s to %s   gaps: %d   test restore: %s"
                 .formatted(
                         overview.path("backups").size(),
-                        TIME.format(Instant.parse(period.path("from").asText())),
-                        TIME.format(Instant.parse(period.path("to").asText())),
+                        TIME.format(Instant.parse(period.path("from").asString(""))),
+                        TIME.format(Instant.parse(period.path("to").asString(""))),
                         overview.path("gaps").size(),
                         passed.isMissingNode()
                                 ? "none yet"
-                                : passed.asBoolean() ? "passed" : "FAILED");
+                                : passed.asBoolean(false) ? "passed" : "FAILED");
     }
 
     private void run() {
@@ -90,7 +91,7 @@ final class DemoBackups implements AutoCloseable {
                 latest = overview;
             }
             return true;
-        } catch (IOException _) {
+        } catch (IOException | JacksonException _) {
             return false;
         }
     }

@@ -401,13 +401,12 @@ final class DemoCluster {
         String files = directory.root() + "/";
         List<ProcessHandle> supervisors =
                 ProcessHandle.allProcesses()
-                        .filter(
-                                process -> {
-                                    String line = process.info().commandLine().orElse("");
-                                    return line.contains("/tamada-init ")
-                                            && line.contains(files)
-                                            && line.contains(".clusters/");
-                                })
+                        .filter(process -> {
+                            String line = process.info().commandLine().orElse("");
+                            return line.contains("/tamada-init ")
+                                    && line.contains(files)
+                                    && line.contains(".clusters/");
+                        })
                         .toList();
         supervisors.forEach(ProcessHandle::destroy);
         var _ =

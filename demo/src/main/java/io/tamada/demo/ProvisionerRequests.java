@@ -66,12 +66,10 @@ record ProvisionerRequests(DemoDirectory directory) {
             return files.sorted()
                     .map(file -> REQUEST.matcher(Objects.toString(file.getFileName())))
                     .filter(Matcher::matches)
-                    .map(
-                            name ->
-                                    new ProvisionerRequest(
-                                            ProvisionerVerb.valueOf(
-                                                    name.group(1).toUpperCase(Locale.ROOT)),
-                                            name.group(2)))
+                    .map(name ->
+                            new ProvisionerRequest(
+                                    ProvisionerVerb.valueOf(name.group(1).toUpperCase(Locale.ROOT)),
+                                    name.group(2)))
                     .toList();
         }
     }

@@ -80,12 +80,11 @@ final class DemoLedgerTest {
     }
 
     private static DemoLedger.LedgerResult verify(DemoLedger ledger, Set<Long> table) {
-        return ledger.verify(
-                run -> {
-                    var there = new TreeSet<>(table).subSet(run.first(), true, run.last(), true);
-                    return new DemoLedger.StoredRows(
-                            there.size(),
-                            there.isEmpty() ? OptionalLong.empty() : OptionalLong.of(there.last()));
-                });
+        return ledger.verify(run -> {
+            var there = new TreeSet<>(table).subSet(run.first(), true, run.last(), true);
+            return new DemoLedger.StoredRows(
+                    there.size(),
+                    there.isEmpty() ? OptionalLong.empty() : OptionalLong.of(there.last()));
+        });
     }
 }

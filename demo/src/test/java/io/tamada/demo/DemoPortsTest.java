@@ -25,12 +25,11 @@ final class DemoPortsTest {
                                 6432,
                                 List.of(6442, 6444, 6446, 6448, 6450, 6452, 6454),
                                 IntStream.range(0, 7)
-                                        .mapToObj(
-                                                node ->
-                                                        new DemoPorts.RoutingPorts(
-                                                                5000 + 2 * node,
-                                                                5001 + 2 * node,
-                                                                8405 + node))
+                                        .mapToObj(node ->
+                                                new DemoPorts.RoutingPorts(
+                                                        5000 + 2 * node,
+                                                        5001 + 2 * node,
+                                                        8405 + node))
                                         .toList(),
                                 List.of()));
     }

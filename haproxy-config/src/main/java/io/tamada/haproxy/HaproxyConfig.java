@@ -184,18 +184,18 @@ public final class HaproxyConfig {
 
     private static String pooled(ProxySettings settings, ProxySlots slots) {
         return """
-            # Every member's pooler routes to the leader, so these sessions survive a leader change.
-            frontend pooled_read_write
-                bind %1$s:%2$d
-                option tcplog
-                default_backend poolers
+        # Every member's pooler routes to the leader, so these sessions survive a leader change.
+        frontend pooled_read_write
+            bind %1$s:%2$d
+            option tcplog
+            default_backend poolers
 
-            frontend pooled_read_only
-                bind %1$s:%3$d
-                option tcplog
-                %4$sdefault_backend read_poolers
+        frontend pooled_read_only
+            bind %1$s:%3$d
+            option tcplog
+            %4$sdefault_backend read_poolers
 
-            """
+        """
                         .formatted(
                                 settings.listen().address(),
                                 settings.pooledPort(),
@@ -240,18 +240,18 @@ public final class HaproxyConfig {
         if (!backend.isPooled()) {
             out.append(
                     """
-                # If a server accepts a connection but never responds, the client gets an error.
-                tcp-response inspect-delay 4s
-                tcp-response content accept if { res.len gt 0 }
-                tcp-response content reject
-            """);
+                        # If a server accepts a connection but never responds, the client gets an error.
+                        tcp-response inspect-delay 4s
+                        tcp-response content accept if { res.len gt 0 }
+                        tcp-response content reject
+                    """);
         }
         out.append(
                 """
-                # Some versions (3.0.11 is one) never wake a client that is still connecting when its
-                # server is marked down, unless a filter is attached. This one does nothing else.
-                filter trace quiet
-            """);
+                    # Some versions (3.0.11 is one) never wake a client that is still connecting when its
+                    # server is marked down, unless a filter is attached. This one does nothing else.
+                    filter trace quiet
+                """);
         out.append("    option httpchk\n");
         if (backend == ProxyBackend.PRIMARY) {
             out.append(

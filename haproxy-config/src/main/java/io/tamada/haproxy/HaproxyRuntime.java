@@ -57,18 +57,15 @@ public final class HaproxyRuntime {
     /// read-write backend are marked down, which closes their sessions.
     public void markPrimary(ProxySlots slots, String primary) {
         slots.taken()
-                .forEach(
-                        (slot, member) -> {
-                            var _ =
-                                    send(
-                                            "set server %s/%s health %s"
-                                                    .formatted(
-                                                            ProxyBackend.PRIMARY.label(),
-                                                            ProxySlots.serverName(slot),
-                                                            member.name().equals(primary)
-                                                                    ? "up"
-                                                                    : "down"));
-                        });
+                .forEach((slot, member) -> {
+                    var _ =
+                            send(
+                                    "set server %s/%s health %s"
+                                            .formatted(
+                                                    ProxyBackend.PRIMARY.label(),
+                                                    ProxySlots.serverName(slot),
+                                                    member.name().equals(primary) ? "up" : "down"));
+                });
     }
 
     /// Suspends the health checks of the servers that take writers, or resumes all checks.

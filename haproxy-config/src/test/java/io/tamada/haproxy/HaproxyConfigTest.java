@@ -158,10 +158,9 @@ final class HaproxyConfigTest {
 
     @Test
     void aSocketPathTooLongForTheKernelIsRefused() {
-        assertThatThrownBy(
-                        () ->
-                                ProxySettings.defaults()
-                                        .withRuntimeSocket(Path.of("/tmp/" + "x".repeat(100))))
+        assertThatThrownBy(() ->
+                        ProxySettings.defaults()
+                                .withRuntimeSocket(Path.of("/tmp/" + "x".repeat(100))))
                 .hasMessageContaining("but the limit is 97");
     }
 

@@ -170,11 +170,8 @@ final class ProxyPlanTest {
     void aPlanThatBrokeOffIsFinishedByTheNextOne() {
         ProxySlots known = ProxySlots.of(List.of(ONE), 2);
         List<ServerState> live = new ArrayList<>(live(known));
-        live.replaceAll(
-                server ->
-                        server.slot() == 2
-                                ? state(server.backend(), 2, TWO, AdminState.DRAIN)
-                                : server);
+        live.replaceAll(server ->
+                server.slot() == 2 ? state(server.backend(), 2, TWO, AdminState.DRAIN) : server);
 
         var plan = (ProxyPlan.Commands) plan(live, known, ONE, TWO);
 

@@ -82,16 +82,14 @@ final class SourceAffinityTest {
                         haproxy.runtime().send("show stat")
                                         instanceof RuntimeResponse.Text(var text)
                                 && text.lines()
-                                                .filter(
-                                                        line ->
-                                                                line.matches(
-                                                                        "replicas,member.*,UP,.*,L7OK,.*"))
+                                                .filter(line ->
+                                                        line.matches(
+                                                                "replicas,member.*,UP,.*,L7OK,.*"))
                                                 .count()
                                         == count
                                 && text.lines()
-                                        .noneMatch(
-                                                line ->
-                                                        line.matches(
-                                                                "replicas,member.*,UP \\d.*|replicas,member.*INI,.*")));
+                                        .noneMatch(line ->
+                                                line.matches(
+                                                        "replicas,member.*,UP \\d.*|replicas,member.*INI,.*")));
     }
 }

@@ -106,12 +106,11 @@ final class SocketWatch {
                 }
             }
         }
-        probes.forEach(
-                (server, probe) -> {
-                    if (!stillProbed.contains(server)) {
-                        probe.close();
-                    }
-                });
+        probes.forEach((server, probe) -> {
+            if (!stillProbed.contains(server)) {
+                probe.close();
+            }
+        });
         probes.keySet().retainAll(stillProbed);
     }
 

@@ -81,19 +81,17 @@ class FailoverSocketFactoryTest {
     }
 
     private static Future<Integer> query(Ends ends) {
-        return start(
-                () -> {
-                    ends.client().getOutputStream().write(1);
-                    return ends.client().getInputStream().read();
-                });
+        return start(() -> {
+            ends.client().getOutputStream().write(1);
+            return ends.client().getInputStream().read();
+        });
     }
 
     private static Future<Integer> largeWrite(Ends ends) {
-        return start(
-                () -> {
-                    ends.client().getOutputStream().write(new byte[16 << 20]);
-                    return ends.client().getInputStream().read();
-                });
+        return start(() -> {
+            ends.client().getOutputStream().write(new byte[16 << 20]);
+            return ends.client().getInputStream().read();
+        });
     }
 
     private static void assertIsEnded(Future<Integer> work) {
@@ -147,16 +145,15 @@ class FailoverSocketFactoryTest {
         client.getOutputStream().write(1);
 
         assertIsEnded(
-                start(
-                        () -> {
-                            while (true) {
-                                try {
-                                    return client.getInputStream().read();
-                                } catch (SocketTimeoutException _) {
-                                    // Nothing has arrived yet.
-                                }
-                            }
-                        }));
+                start(() -> {
+                    while (true) {
+                        try {
+                            return client.getInputStream().read();
+                        } catch (SocketTimeoutException _) {
+                            // Nothing has arrived yet.
+                        }
+                    }
+                }));
     }
 
     /// After an address has moved, its new machine answers probes and later connections.
@@ -264,11 +261,10 @@ class FailoverSocketFactoryTest {
 
     @Test
     void theDriverFindsTheFactoryWithoutAParameterAndABadTimeoutIsNotShown() {
-        assertThatThrownBy(
-                        () ->
-                                DriverManager.getConnection(
-                                        "jdbc:postgresql://127.0.0.1:%d/shop?deadHostTimeout=3password=hush"
-                                                .formatted(server.getLocalPort())))
+        assertThatThrownBy(() ->
+                        DriverManager.getConnection(
+                                "jdbc:postgresql://127.0.0.1:%d/shop?deadHostTimeout=3password=hush"
+                                        .formatted(server.getLocalPort())))
                 .hasMessageContaining(FailoverSocketFactory.class.getName())
                 .hasRootCauseMessage("deadHostTimeout must be a number of seconds from 2 to 120");
     }

@@ -1,6 +1,5 @@
 package io.tamada.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.log.PasswordMask;
@@ -21,6 +20,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Keeps the error with which the agent has exited in its state directory, for `tamada doctor`.
 public final class AgentExitRecord implements AutoCloseable {
@@ -61,9 +61,9 @@ public final class AgentExitRecord implements AutoCloseable {
             JsonNode json = ApiJson.parse(Files.readString(fileOf(agent)));
             return json.has("error")
                     ? new FailedExit(
-                            json.path("time").asText(),
-                            json.path("code").asInt(),
-                            json.path("error").asText())
+                            json.path("time").asString(""),
+                            json.path("code").asInt(0),
+                            json.path("error").asString(""))
                     : null;
         } catch (IOException _) {
             return null;

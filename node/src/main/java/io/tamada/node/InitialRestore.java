@@ -1,7 +1,7 @@
 package io.tamada.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// @param variables the values of the `RESTORE_*` variables that are set, by name.
 public record InitialRestore(Map<String, String> variables) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     public InitialRestore {
         variables = Map.copyOf(variables);
     }
 
     public static InitialRestore read(Path dataDirectory) throws IOException {
-        return JSON.readValue(Files.readString(file(dataDirectory)), InitialRestore.class);
+        String text = Files.readString(file(dataDirectory));
+        return Json.checked(() -> Json.MAPPER.readValue(text, InitialRestore.class));
     }
 
     /// Writes the file, or removes it if there is nothing to restore.
@@ -31,7 +30,7 @@ public record InitialRestore(Map<String, String> variables) {
         boolean _ =
                 restore == null
                         ? DurableFiles.remove(file)
-                        : DurableFiles.replace(file, JSON.writeValueAsString(restore));
+                        : DurableFiles.replace(file, Json.MAPPER.writeValueAsString(restore));
     }
 
     private static Path file(Path dataDirectory) {

@@ -1,11 +1,11 @@
 package io.tamada.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.files.ClusterRecordFile;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.util.Objects;
@@ -29,7 +29,7 @@ public final class LastKnownConfig {
         ClusterRecord record = record(agent);
         String json = record == null ? null : record.configJson();
         if (json == null) {
-            json = new ObjectMapper().valueToTree(agent.bootstrap().dynamic()).toString();
+            json = Json.MAPPER.valueToTree(agent.bootstrap().dynamic()).toString();
         }
         return Objects.requireNonNullElse(
                 ClusterConfigCodec.decode(Bytes.utf8(json), _ -> {}), ClusterConfig.DEFAULTS);

@@ -94,10 +94,11 @@ record MajorityRecovery(MembershipLoop loop, ControlStore store, @Nullable Membe
                             .formatted(obstacle, failover);
         }
         return """
-               etcd now runs with this node as its only member. The other nodes rejoin when they are started.
-               Start them only while they can reach this node. Otherwise a former primary may accept writes again, which is a split brain.
-               %s
-               When the cluster has a leader again, remove each node that is permanently lost with: tamada node remove NAME"""
+        etcd now runs with this node as its only member. The other nodes rejoin when they are started.
+        Start them only while they can reach this node. Otherwise a former primary may accept writes again, which is a split brain.
+        %s
+        When the cluster has a leader again, remove each node that is permanently lost with: tamada node remove NAME\
+        """
                 .formatted(next);
     }
 }

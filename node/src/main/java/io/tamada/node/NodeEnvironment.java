@@ -287,14 +287,12 @@ final class NodeEnvironment {
             all.put("HAPROXY_READ_PORT", proxy.readPort());
             all.put("HAPROXY_STATISTICS_PORT", proxy.statisticsPort());
         }
-        all.forEach(
-                (name, port) -> {
-                    String other = taken.putIfAbsent(port, name);
-                    if (other != null) {
-                        variables.wrong(
-                                name, port + ", which is " + other + " as well", "another port");
-                    }
-                });
+        all.forEach((name, port) -> {
+            String other = taken.putIfAbsent(port, name);
+            if (other != null) {
+                variables.wrong(name, port + ", which is " + other + " as well", "another port");
+            }
+        });
     }
 
     private record Passwords(Secret superuser, Secret replication) {}

@@ -1,10 +1,5 @@
 package io.tamada.node;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.EtcdMember;
 import io.tamada.core.membership.KnownCluster;
@@ -13,6 +8,7 @@ import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
 import io.tamada.core.port.NodeFiles;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,13 +18,16 @@ import java.util.HexFormat;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The files in which a node stores its ID and the last known state of its cluster, next to the
 /// data directory.
 final class VolumeFiles implements NodeFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeFiles.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     static final String IDENTITY = "node-id";
     private static final String MEMORY = "known-cluster.json";
     private static final int ID_BYTES = 16;
@@ -70,7 +69,7 @@ final class VolumeFiles implements NodeFiles {
         try {
             String text = DurableFiles.readOrNull(file);
             return text == null ? new StoredCluster.None() : new StoredCluster.Known(cluster(text));
-        } catch (JsonProcessingException | IllegalArgumentException torn) {
+        } catch (JacksonException | IllegalArgumentException torn) {
             return new StoredCluster.Unreadable(file + " is damaged");
         } catch (IOException unreadable) {
             return new StoredCluster.Unreadable(FileFailure.text(unreadable));
@@ -89,7 +88,7 @@ final class VolumeFiles implements NodeFiles {
     }
 
     private static String text(KnownCluster known) {
-        ObjectNode root = JSON.createObjectNode();
+        ObjectNode root = Json.MAPPER.createObjectNode();
         root.put("cluster", known.clusterId());
         root.put("member", known.memberId());
         NodeId founder = known.founder();
@@ -122,7 +121,7 @@ final class VolumeFiles implements NodeFiles {
     }
 
     private static KnownCluster cluster(String text) throws IOException {
-        JsonNode root = JSON.readTree(text);
+        JsonNode root = Json.MAPPER.readTree(text);
         if (!root.path("cluster").isIntegralNumber()) {
             throw new IllegalArgumentException("no cluster id");
         }
@@ -130,40 +129,40 @@ final class VolumeFiles implements NodeFiles {
         for (JsonNode member : root.path("members")) {
             members.add(
                     new EtcdMember(
-                            member.path("id").asLong(),
-                            member.path("name").asText(),
+                            member.path("id").asLong(0),
+                            member.path("name").asString(""),
                             texts(member.path("peer_urls")),
                             texts(member.path("client_urls")),
-                            member.path("learner").asBoolean()));
+                            member.path("learner").asBoolean(false)));
         }
         List<KnownNode> nodes = new ArrayList<>();
         for (JsonNode node : root.path("nodes")) {
             nodes.add(
                     new KnownNode(
-                            new NodeId(node.path("id").asText()),
+                            new NodeId(node.path("id").asString("")),
                             new NodeAddress(
-                                    node.path("host").asText(),
-                                    node.path("api").asInt(),
-                                    node.path("postgres").asInt(),
-                                    node.path("etcd_client").asInt(),
-                                    node.path("etcd_peer").asInt())));
+                                    node.path("host").asString(""),
+                                    node.path("api").asInt(0),
+                                    node.path("postgres").asInt(0),
+                                    node.path("etcd_client").asInt(0),
+                                    node.path("etcd_peer").asInt(0))));
         }
         JsonNode generations = root.path("generations");
         return new KnownCluster(
-                root.path("cluster").asLong(),
-                root.path("member").asLong(),
+                root.path("cluster").asLong(0),
+                root.path("member").asLong(0),
                 members,
                 nodes,
-                root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
+                root.hasNonNull("founder") ? new NodeId(root.path("founder").asString("")) : null,
                 new EtcdGenerations(
-                        generations.path("own").asLong(),
-                        generations.path("newest").asLong(),
-                        generations.path("pending").asLong()));
+                        generations.path("own").asLong(0),
+                        generations.path("newest").asLong(0),
+                        generations.path("pending").asLong(0)));
     }
 
     private static List<String> texts(JsonNode list) {
         List<String> texts = new ArrayList<>();
-        list.forEach(text -> texts.add(text.asText()));
+        list.forEach(text -> texts.add(text.asString("")));
         return texts;
     }
 }

@@ -15,11 +15,10 @@ class MembershipLogTest {
     void aStepThatNeedsAttentionIsAWarning() {
         Logger logger = Logger.getLogger("tamada.membership");
         List<String> lines = new CopyOnWriteArrayList<>();
-        logger.setFilter(
-                line -> {
-                    lines.add(line.getLevel() + " " + line.getMessage());
-                    return false;
-                });
+        logger.setFilter(line -> {
+            lines.add(line.getLevel() + " " + line.getMessage());
+            return false;
+        });
         MembershipStep routine = new MembershipStep(MembershipRule.NOT_OUR_TURN, "", List.of());
         MembershipStep problem = new MembershipStep(MembershipRule.NO_MAJORITY, "", List.of());
         MembershipStep removal = new MembershipStep(MembershipRule.SILENT, "db2", List.of("why"));

@@ -86,11 +86,10 @@ class NodeEnvironmentTest {
                 .hasSize(9)
                 .allMatch(
                         line -> line.matches("environment variable [A-Z_]+: found .+, expected .+"))
-                .noneMatch(
-                        line ->
-                                line.contains("se/cr")
-                                        || line.contains("secret@")
-                                        || line.contains("short"));
+                .noneMatch(line ->
+                        line.contains("se/cr")
+                                || line.contains("secret@")
+                                || line.contains("short"));
     }
 
     private static Stream<Arguments> unclean() {

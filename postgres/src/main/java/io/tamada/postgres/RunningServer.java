@@ -1,9 +1,9 @@
 package io.tamada.postgres;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.server.Sessions;
 import io.tamada.postgres.settings.InstanceSettings;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class RunningServer {
                         "The provided user does not have superuser privilege");
             }
             return facts(text(Sessions.one(connection, FACTS)));
-        } catch (SQLException | JsonProcessingException failed) {
+        } catch (SQLException | IOException failed) {
             return new InspectionResult.Failed(String.valueOf(failed.getMessage()));
         }
     }
@@ -128,8 +128,8 @@ public final class RunningServer {
     }
 
     /// @param json the answer to [#FACTS].
-    public static ServerFacts facts(String json) throws JsonProcessingException {
-        return new ObjectMapper().readValue(json, ServerFacts.class);
+    public static ServerFacts facts(String json) throws IOException {
+        return Json.checked(() -> Json.MAPPER.readValue(json, ServerFacts.class));
     }
 
     private static String text(@Nullable String value) {

@@ -101,11 +101,10 @@ class ClientAccessTest {
                 node.await(seen -> seen.status() == null);
                 Monotonic end = CLOCK.now().plus(ProbeResultHolder.FRESH.multipliedBy(2));
                 LocalPostgres last =
-                        node.await(
-                                _ -> {
-                                    assertThat(isServing(node)).isTrue();
-                                    return CLOCK.now().isAtOrAfter(end);
-                                });
+                        node.await(_ -> {
+                            assertThat(isServing(node)).isTrue();
+                            return CLOCK.now().isAtOrAfter(end);
+                        });
                 assertThat(last.isRefusing()).as("no failover is prepared").isTrue();
                 assertThat(
                                 Integer.parseInt(
@@ -130,19 +129,17 @@ class ClientAccessTest {
             b.join(a);
             List<Connection> clients = new ArrayList<>(List.of(b.connect()));
             try {
-                b.await(
-                        seen -> {
-                            if (seen.status() != null) {
-                                takeEverySlot(b, clients);
-                            }
-                            // An election must not get the old position. This is checked in the
-                            // same wait, because the agent can reconnect to the slot that its own
-                            // terminated backend frees.
-                            return seen.status() == null
-                                    && isServing(b)
-                                    && Objects.requireNonNull(b.probeResults.latest()).status()
-                                            == null;
-                        });
+                b.await(seen -> {
+                    if (seen.status() != null) {
+                        takeEverySlot(b, clients);
+                    }
+                    // An election must not get the old position. This is checked in the
+                    // same wait, because the agent can reconnect to the slot that its own
+                    // terminated backend frees.
+                    return seen.status() == null
+                            && isServing(b)
+                            && Objects.requireNonNull(b.probeResults.latest()).status() == null;
+                });
             } finally {
                 for (Connection client : clients) {
                     client.close();

@@ -40,14 +40,13 @@ public final class InitdbTemplate {
         Path made = Files.createTempDirectory(Path.of("/tmp"), "tamada-initdb");
         Runtime.getRuntime()
                 .addShutdownHook(
-                        new Thread(
-                                () -> {
-                                    try {
-                                        DurableFiles.deleteTree(made);
-                                    } catch (IOException failure) {
-                                        throw new UncheckedIOException(failure);
-                                    }
-                                }));
+                        new Thread(() -> {
+                            try {
+                                DurableFiles.deleteTree(made);
+                            } catch (IOException failure) {
+                                throw new UncheckedIOException(failure);
+                            }
+                        }));
         try (TestInstance node = new TestInstance(made, NAME)) {
             node.succeed(new PostgresCommand.Initdb());
         }

@@ -452,10 +452,8 @@ class InterruptionTest {
     private static void begin(TestInstance target, TestInstance source) throws Exception {
         target.begin(new PostgresCommand.Clone(source.name, source.upstream()));
         // What an interrupted copy has left may be there still when the next one begins.
-        target.await(
-                p ->
-                        isCopying(target)
-                                && Files.exists(target.settings.dataDirectory().resolve("base")));
+        target.await(p ->
+                isCopying(target) && Files.exists(target.settings.dataDirectory().resolve("base")));
     }
 
     private static boolean isCopying(TestInstance node) {

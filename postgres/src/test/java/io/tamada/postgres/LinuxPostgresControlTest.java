@@ -218,11 +218,10 @@ class LinuxPostgresControlTest {
 
         try (TestInstance second = first.successor(UnaryOperator.identity())) {
             assertThat(second.control.observe().process())
-                    .matches(
-                            it ->
-                                    it instanceof ServerProcess.Answering
-                                            || (it instanceof ServerProcess.NotAnswering silent
-                                                    && silent.firstQueryPending()));
+                    .matches(it ->
+                            it instanceof ServerProcess.Answering
+                                    || (it instanceof ServerProcess.NotAnswering silent
+                                            && silent.firstQueryPending()));
             long pid = postmaster(second);
             second.awaitStatus(s -> !s.inRecovery());
             second.succeed(new PostgresCommand.StartAsPrimary());
@@ -462,15 +461,14 @@ class LinuxPostgresControlTest {
             node.query("CREATE DATABASE ops");
             node.succeed(new PostgresCommand.Stop(StopMode.FAST));
             node.succeed(new PostgresCommand.StartAsPrimary());
-            node.await(
-                    _ ->
-                            "ops"
-                                    .equals(
-                                            one(
-                                                    node,
-                                                    "SELECT datname FROM pg_stat_activity"
-                                                            + " WHERE application_name = 'tamada'"
-                                                            + " LIMIT 1")));
+            node.await(_ ->
+                    "ops"
+                            .equals(
+                                    one(
+                                            node,
+                                            "SELECT datname FROM pg_stat_activity"
+                                                    + " WHERE application_name = 'tamada'"
+                                                    + " LIMIT 1")));
         }
     }
 
@@ -520,10 +518,9 @@ class LinuxPostgresControlTest {
         try (TestInstance second = first.successor(TestInstance.roles(wrong))) {
             second.begin(new PostgresCommand.StartAsPrimary());
             LocalPostgres seen =
-                    second.await(
-                            p ->
-                                    p.task() instanceof ServerTask.Running running
-                                            && running.progress().contains("refuses"));
+                    second.await(p ->
+                            p.task() instanceof ServerTask.Running running
+                                    && running.progress().contains("refuses"));
             assertThat(((ServerTask.Running) seen.task()).progress())
                     .contains("\"postgres\" (postgresql.authentication.superuser)")
                     .contains("password authentication failed")
@@ -665,15 +662,14 @@ class LinuxPostgresControlTest {
     /// A backend that computes and never looks up.
     private static Thread busyBackend(TestInstance node) {
         return Thread.ofVirtual()
-                .start(
-                        () -> {
-                            try (Connection connection = node.connect();
-                                    Statement statement = connection.createStatement()) {
-                                statement.execute("DO $$ BEGIN LOOP END LOOP; END $$");
-                            } catch (SQLException killed) {
-                                assertThat(killed.getSQLState()).startsWith("08");
-                            }
-                        });
+                .start(() -> {
+                    try (Connection connection = node.connect();
+                            Statement statement = connection.createStatement()) {
+                        statement.execute("DO $$ BEGIN LOOP END LOOP; END $$");
+                    } catch (SQLException killed) {
+                        assertThat(killed.getSQLState()).startsWith("08");
+                    }
+                });
     }
 
     private static long awaitBusyBackend(TestInstance node) throws Exception {

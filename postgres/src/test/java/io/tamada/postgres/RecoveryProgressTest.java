@@ -140,16 +140,15 @@ class RecoveryProgressTest {
             }
             try {
                 long[] last = {recoveryProgress(slow).progressCounter(), System.nanoTime()};
-                slow.await(
-                        p -> {
-                            long now = p.recoveryProgress().progressCounter();
-                            if (now != last[0]) {
-                                last[0] = now;
-                                last[1] = System.nanoTime();
-                            }
-                            // Three looks without a change.
-                            return System.nanoTime() - last[1] > 3_500_000_000L;
-                        });
+                slow.await(p -> {
+                    long now = p.recoveryProgress().progressCounter();
+                    if (now != last[0]) {
+                        last[0] = now;
+                        last[1] = System.nanoTime();
+                    }
+                    // Three looks without a change.
+                    return System.nanoTime() - last[1] > 3_500_000_000L;
+                });
                 assertThat(slow.control.observe().task()).isInstanceOf(ServerTask.Running.class);
             } finally {
                 for (long pid : a.control.processes().find()) {

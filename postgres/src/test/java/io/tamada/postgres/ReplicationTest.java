@@ -4,7 +4,6 @@ import static io.tamada.postgres.LinuxPostgresControlTest.postmaster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.member.PendingRestart;
 import io.tamada.core.postgres.ControlState;
@@ -20,6 +19,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.config.ServerTuning;
 import io.tamada.postgres.diverged.KeptWal;
@@ -64,23 +64,21 @@ class ReplicationTest {
             assertThat(standby.upstream()).isEqualTo(a.upstream());
             assertThat(standby.timeline()).isEqualTo(Timeline.FIRST);
             ServerStatus primary =
-                    a.awaitStatus(
-                            s ->
-                                    s.replication().size() == 1
-                                            && s.replication()
-                                                    .getFirst()
-                                                    .applicationName()
-                                                    .equals("node-b"));
+                    a.awaitStatus(s ->
+                            s.replication().size() == 1
+                                    && s.replication()
+                                            .getFirst()
+                                            .applicationName()
+                                            .equals("node-b"));
             assertThat(primary.slots())
                     .singleElement()
                     .satisfies(slot -> assertThat(slot.name()).isEqualTo("node_b"));
             assertThat(primary.replication())
                     .singleElement()
-                    .satisfies(
-                            row -> {
-                                assertThat(row.applicationName()).isEqualTo("node-b");
-                                assertThat(row.user()).isEqualTo("replicator");
-                            });
+                    .satisfies(row -> {
+                        assertThat(row.applicationName()).isEqualTo("node-b");
+                        assertThat(row.user()).isEqualTo("replicator");
+                    });
             assertThat(ready(b).knownHere()).isTrue();
             assertThat(ready(b).standbySignal()).isTrue();
             assertThat(b.file("postgresql.conf")).doesNotContain("secret");
@@ -164,16 +162,15 @@ class ReplicationTest {
         Lsn before = b.awaitStatus(ServerStatus::streaming).position();
         Thread writer =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    try {
-                                        a.query(
-                                                "SELECT length(pg_logical_emit_message(false, '',"
-                                                        + " repeat('x', 60000000))::text)");
-                                    } catch (Exception died) {
-                                        // As it is meant to.
-                                    }
-                                });
+                        .start(() -> {
+                            try {
+                                a.query(
+                                        "SELECT length(pg_logical_emit_message(false, '',"
+                                                + " repeat('x', 60000000))::text)");
+                            } catch (Exception died) {
+                                // As it is meant to.
+                            }
+                        });
         // The agent looks once a second; by then the whole record may have come.
         b.query(
                 ("DO $$ BEGIN WHILE pg_last_wal_receive_lsn() - '%s' < 1048576"
@@ -259,10 +256,9 @@ class ReplicationTest {
             var tuning = new ClusterConfig.TuningSettings(true, 0, "");
             long large = 16L << 20;
             var before = new NodeResources(large, "", 2, large, large, large, 0, large, false);
-            new ObjectMapper()
-                    .writeValue(
-                            crashed.settings.stateDirectory().resolve("tuning.json").toFile(),
-                            new ServerTuning.Measurement(tuning, before));
+            Json.MAPPER.writeValue(
+                    crashed.settings.stateDirectory().resolve("tuning.json").toFile(),
+                    new ServerTuning.Measurement(tuning, before));
             var parameters = new TreeMap<>(crashed.settings.parameters());
             parameters.remove("shared_buffers");
             try (TestInstance a = crashed.successor(it -> it.withParameters(parameters))) {
@@ -397,11 +393,10 @@ class ReplicationTest {
             DurableFiles.deleteTree(wal);
             Files.createDirectories(wal.resolve("archive_status"));
             b.begin(new PostgresCommand.StartAsStandby(a.upstream()));
-            b.await(
-                    p ->
-                            p.process() instanceof ServerProcess.NotAnswering
-                                    && p.task() instanceof ServerTask.Running running
-                                    && running.progress().startsWith("starting:"));
+            b.await(p ->
+                    p.process() instanceof ServerProcess.NotAnswering
+                            && p.task() instanceof ServerTask.Running running
+                            && running.progress().startsWith("starting:"));
 
             b.begin(new PostgresCommand.Stop(StopMode.FAST));
 

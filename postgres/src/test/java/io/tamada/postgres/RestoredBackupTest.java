@@ -135,10 +135,9 @@ class RestoredBackupTest {
             // At once: the agent looks into it, and tries its disk.
             Files.move(data, root.resolve("lost"));
             Files.move(root.resolve("snapshot"), data);
-            a.await(
-                    p ->
-                            p.directory() instanceof DataDirectory.Ready ready
-                                    && ready.control().state() == ControlState.IN_PRODUCTION);
+            a.await(p ->
+                    p.directory() instanceof DataDirectory.Ready ready
+                            && ready.control().state() == ControlState.IN_PRODUCTION);
             a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
             assertThat(a.settings.stateDirectory().resolve("pg_rewind.log")).doesNotExist();
             b.begin(new PostgresCommand.CreateSlot("node_a"));

@@ -234,11 +234,10 @@ public final class TestInstance implements AutoCloseable {
 
     public ServerStatus awaitStatus(Predicate<ServerStatus> condition) throws InterruptedException {
         LocalPostgres seen =
-                await(
-                        p -> {
-                            ServerStatus status = p.status();
-                            return status != null && condition.test(status);
-                        });
+                await(p -> {
+                    ServerStatus status = p.status();
+                    return status != null && condition.test(status);
+                });
         return Objects.requireNonNull(seen.status());
     }
 

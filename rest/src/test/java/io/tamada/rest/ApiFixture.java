@@ -86,6 +86,7 @@ public final class ApiFixture implements TimeSource {
 
     /// Of the Patroni that runs node-b; null where a Tamada does.
     public @Nullable String patroniVersion;
+
     public List<String> allowlist = List.of();
     public final ServerRequestSlot serverRequests = new ServerRequestSlot();
     public ConfigCheck check = _ -> List.of();
@@ -94,16 +95,16 @@ public final class ApiFixture implements TimeSource {
 
     /// What the first question gets; the later ones get `peerReports`.
     public @Nullable List<PeerReport> firstPeerReports;
+
     public final List<Member> askedMembers = new ArrayList<>();
     public int wakes;
     public int reloads;
     public final RestartSchedule restarts = new RestartSchedule(() -> wakes++);
     public final FakeControlStore store =
-            new FakeControlStore(
-                    () -> {
-                        Snapshot latest = snapshots.latest();
-                        return latest == null ? null : latest.view();
-                    });
+            new FakeControlStore(() -> {
+                Snapshot latest = snapshots.latest();
+                return latest == null ? null : latest.view();
+            });
     public final WriteDeadline deadline = new WriteDeadline();
 
     public Monotonic now = new Monotonic(1_000_000_000_000L);

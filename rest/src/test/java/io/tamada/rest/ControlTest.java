@@ -126,7 +126,8 @@ class ControlTest {
                 Successfully switched over to "node-b"
                 Warning: node-b has other collation versions (C library 2.41) than the previous \
                 primary (C library 2.36). Indexes on text may return wrong results on node-b until \
-                you rebuild them with REINDEX.""");
+                you rebuild them with REINDEX.\
+                """);
     }
 
     @Test
@@ -143,7 +144,8 @@ class ControlTest {
                         "POST",
                         "/switchover",
                         """
-                        {"leader":"node-a","candidate":"node-b","number":7,"a\\r\\nb":{"x":[]}}""");
+                        {"leader":"node-a","candidate":"node-b","number":7,"a\\r\\nb":{"x":[]}}\
+                        """);
         assertThat(response.status()).as(response.body()).isEqualTo(200);
         assertThat(response.head())
                 .containsIgnoringCase(
@@ -507,14 +509,13 @@ class ControlTest {
     void aRestartIsAnsweredWhenItHasEnded() throws Exception {
         Thread loop =
                 Thread.ofPlatform()
-                        .start(
-                                () -> {
-                                    while (world.serverRequests.latest() == null) {
-                                        Thread.onSpinWait();
-                                    }
-                                    world.serverRequests.finish(
-                                            new ServerRequestSlot.ServerRequestResult.Done());
-                                });
+                        .start(() -> {
+                            while (world.serverRequests.latest() == null) {
+                                Thread.onSpinWait();
+                            }
+                            world.serverRequests.finish(
+                                    new ServerRequestSlot.ServerRequestResult.Done());
+                        });
         assertReply(
                 "POST",
                 "/restart",

@@ -235,18 +235,16 @@ class HostileInputTest {
         for (int i = 0; i < 8; i++) {
             attackers.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        for (int n = 0; n < 200; n++) {
-                                            try {
-                                                RawClient.command(port, "PATCH", "/config", "{{{{");
-                                                RawClient.command(
-                                                        port, "POST", "/switchover", "[]");
-                                            } catch (IOException _) {
-                                                // Turned away, which is as good.
-                                            }
-                                        }
-                                    }));
+                            .start(() -> {
+                                for (int n = 0; n < 200; n++) {
+                                    try {
+                                        RawClient.command(port, "PATCH", "/config", "{{{{");
+                                        RawClient.command(port, "POST", "/switchover", "[]");
+                                    } catch (IOException _) {
+                                        // Turned away, which is as good.
+                                    }
+                                }
+                            }));
         }
         List<Long> millis = new ArrayList<>();
         try (RawClient wire = new RawClient(port)) {

@@ -2,13 +2,13 @@ package io.tamada.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import io.tamada.rest.control.PausePatch;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class PausePatchTest {
 

@@ -142,11 +142,10 @@ class RestServerTest {
         Lsn later = new Lsn(before.value() + 4096);
         WORLD.standby();
         WORLD.pass(Duration.ofMillis(500));
-        WORLD.probe.onDemand(
-                () -> {
-                    WORLD.received = later;
-                    WORLD.standby();
-                });
+        WORLD.probe.onDemand(() -> {
+            WORLD.received = later;
+            WORLD.standby();
+        });
         assertThat(askedBy("curl/8.5")).contains("\"received_location\":" + before.value());
         assertThat(askedBy(agent)).contains("\"received_location\":" + later.value());
         WORLD.received = before;
@@ -160,12 +159,11 @@ class RestServerTest {
         fresh.primaryTimeline = Timeline.FIRST;
         fresh.synchronous = new ServerStatus.SyncStatus("", ClientAdmission.SHUT, true);
         fresh.primary();
-        fresh.probe.onDemand(
-                () -> {
-                    fresh.pass(Duration.ofSeconds(1));
-                    fresh.synchronous = new ServerStatus.SyncStatus("", then, true);
-                    fresh.primary();
-                });
+        fresh.probe.onDemand(() -> {
+            fresh.pass(Duration.ofSeconds(1));
+            fresh.synchronous = new ServerStatus.SyncStatus("", then, true);
+            fresh.primary();
+        });
         RestServer own =
                 new RestServer(fresh::settings, fresh.api(), fresh.failsafe(), fresh.control());
         try {

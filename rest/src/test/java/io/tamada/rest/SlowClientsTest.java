@@ -186,17 +186,16 @@ class SlowClientsTest {
         Thread greedy =
                 Thread.ofPlatform()
                         .daemon()
-                        .start(
-                                () -> {
-                                    try (Socket socket =
-                                            new Socket(InetAddress.getLoopbackAddress(), port)) {
-                                        while (true) {
-                                            socket.getOutputStream().write(request);
-                                        }
-                                    } catch (IOException _) {
-                                        // What the test waits for.
-                                    }
-                                });
+                        .start(() -> {
+                            try (Socket socket =
+                                    new Socket(InetAddress.getLoopbackAddress(), port)) {
+                                while (true) {
+                                    socket.getOutputStream().write(request);
+                                }
+                            } catch (IOException _) {
+                                // What the test waits for.
+                            }
+                        });
         assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);
         assertThat(greedy.join(Duration.ofSeconds(30))).isTrue();
         assertThat(RawClient.once(port, "GET", "/primary").status()).isEqualTo(200);

@@ -54,16 +54,15 @@ class StartCheckTest {
         Thread loop =
                 Thread.ofPlatform()
                         .daemon()
-                        .start(
-                                () -> {
-                                    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-                                    while (Objects.equals(world.serverRequests.latest(), before)
-                                            && System.nanoTime() - end < 0) {
-                                        Thread.onSpinWait();
-                                    }
-                                    world.serverRequests.finish(
-                                            new ServerRequestSlot.ServerRequestResult.Done());
-                                });
+                        .start(() -> {
+                            long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+                            while (Objects.equals(world.serverRequests.latest(), before)
+                                    && System.nanoTime() - end < 0) {
+                                Thread.onSpinWait();
+                            }
+                            world.serverRequests.finish(
+                                    new ServerRequestSlot.ServerRequestResult.Done());
+                        });
         assertThat(post("/restart", body).body()).isEqualTo("restarted successfully");
         loop.join();
     }

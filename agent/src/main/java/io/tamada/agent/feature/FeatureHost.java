@@ -1,6 +1,5 @@
 package io.tamada.agent.feature;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.tamada.agent.feature.FeatureMailbox.CloseDelivery;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Runs all features of the agent. No method of this class executes code of a feature on the
 /// calling thread. Only [#await], [#reports], [#metrics] and [#close] wait for the features, and
@@ -78,9 +78,8 @@ public final class FeatureHost implements RunningFeatures, FeatureReports {
             AgentServices agent,
             FeatureTimeouts timeouts) {
         List<HostedFeature> hosted = new ArrayList<>();
-        providers.forEach(
-                (label, provider) ->
-                        hosted.add(new HostedFeature(label, provider, agent, this, timeouts)));
+        providers.forEach((label, provider) ->
+                hosted.add(new HostedFeature(label, provider, agent, this, timeouts)));
         this.features = List.copyOf(hosted);
         this.timeouts = timeouts;
         this.settings = agent.settings();

@@ -65,15 +65,13 @@ final class FeatureProblems {
 
     synchronized void report(String about, Diagnosis diagnosis) {
         expire(clock.now());
-        problems.forEach(
-                (activity, problem) -> {
-                    if (problem.resolved()) {
-                        diagnosis.warn(
-                                about, describe(activity, problem) + ", and has recovered", HINT);
-                    } else {
-                        diagnosis.fail(about, describe(activity, problem), HINT);
-                    }
-                });
+        problems.forEach((activity, problem) -> {
+            if (problem.resolved()) {
+                diagnosis.warn(about, describe(activity, problem) + ", and has recovered", HINT);
+            } else {
+                diagnosis.fail(about, describe(activity, problem), HINT);
+            }
+        });
     }
 
     private void expire(Monotonic now) {

@@ -1,6 +1,5 @@
 package io.tamada.agent.feature;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Asks one feature for its status, its checks and its metrics. Each query runs on a thread of the
 /// feature, including the serialization of its result, because getters and gauges are code of the
@@ -41,12 +41,11 @@ final class FeatureQueries {
     }
 
     PendingCall<List<Diagnosis.DoctorFinding>> checks(Feature feature) {
-        return checks.submit(
-                () -> {
-                    Diagnosis diagnosis = new Diagnosis();
-                    feature.check(diagnosis);
-                    return diagnosis.findings();
-                });
+        return checks.submit(() -> {
+            Diagnosis diagnosis = new Diagnosis();
+            feature.check(diagnosis);
+            return diagnosis.findings();
+        });
     }
 
     /// Loads Micrometer on another thread, so that the feature's next snapshot is not delayed.

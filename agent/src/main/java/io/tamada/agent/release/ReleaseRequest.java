@@ -1,11 +1,12 @@
 package io.tamada.agent.release;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.dcs.EtcdClientSettings;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.util.List;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /// The input of [ReleaseMain]. It is captured from the running agent, because the configuration
 /// files may have changed since the agent read them.
@@ -23,15 +24,15 @@ public record ReleaseRequest(
     static final String VARIABLE = "TAMADA_RELEASE_ORDER";
 
     String json() throws IOException {
-        return mapper().writeValueAsString(this);
+        return Json.checked(() -> mapper().writeValueAsString(this));
     }
 
     static ReleaseRequest of(String json) throws IOException {
-        return mapper().readValue(json, ReleaseRequest.class);
+        return Json.checked(() -> mapper().readValue(json, ReleaseRequest.class));
     }
 
     /// Unknown properties are ignored, because methods such as `isLoopback` are serialized too.
     private static ObjectMapper mapper() {
-        return new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        return Json.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     }
 }

@@ -109,14 +109,13 @@ public final class ServerConfigCheck implements ConfigCheck {
         }
         warnAboutTimes(config);
         LocalParameters.unusable(config.postgres().parameters())
-                .forEach(
-                        (name, expected) ->
-                                errors.add(
-                                        "postgresql.parameters.%s is '%s', expected %s"
-                                                .formatted(
-                                                        name,
-                                                        config.postgres().parameters().get(name),
-                                                        expected)));
+                .forEach((name, expected) ->
+                        errors.add(
+                                "postgresql.parameters.%s is '%s', expected %s"
+                                        .formatted(
+                                                name,
+                                                config.postgres().parameters().get(name),
+                                                expected)));
         errors.addAll(ofRemote(config.remote()));
         errors.addAll(server.tooLittle(here(config, config.postgres())));
         // A role without settings of its own gives the same result as every other such role.
@@ -136,18 +135,17 @@ public final class ServerConfigCheck implements ConfigCheck {
         PostgresSection general = here(config, config.postgres());
         PostgresSection wanted = general.in(role);
         SortedMap<String, String> refused = server.refused(wanted);
-        refused.forEach(
-                (name, reason) -> {
-                    if (reason.contains(UNKNOWN)) {
-                        LOG.warn("{}: the parameter is ignored on this member", reason);
-                    } else if (config.postgres().in(role).parameters().containsKey(name)) {
-                        errors.add(
-                                "postgresql.parameters."
-                                        + name
-                                        + ": PostgreSQL would not start with it: "
-                                        + reason);
-                    }
-                });
+        refused.forEach((name, reason) -> {
+            if (reason.contains(UNKNOWN)) {
+                LOG.warn("{}: the parameter is ignored on this member", reason);
+            } else if (config.postgres().in(role).parameters().containsKey(name)) {
+                errors.add(
+                        "postgresql.parameters."
+                                + name
+                                + ": PostgreSQL would not start with it: "
+                                + reason);
+            }
+        });
         List<String> reasons = new ArrayList<>(server.whyNoStart(wanted));
         if (!reasons.isEmpty()) {
             // Problems that come only from this member's local file are not errors of the cluster.

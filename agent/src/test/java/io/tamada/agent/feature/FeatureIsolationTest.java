@@ -272,16 +272,13 @@ class FeatureIsolationTest {
 
     private static boolean hasHealthyGauge(List<MetricSnapshot> metrics) {
         return metrics.stream()
-                .anyMatch(
-                        metric ->
-                                metric instanceof GaugeSnapshot gauge
-                                        && gauge.getMetadata()
-                                                .getPrometheusName()
-                                                .equals("healthy_gauge")
-                                        && gauge.getDataPoints()
-                                                .getFirst()
-                                                .getLabels()
-                                                .equals(Labels.of("name", "b", "scope", "shop"))
-                                        && gauge.getDataPoints().getFirst().getValue() == 7);
+                .anyMatch(metric ->
+                        metric instanceof GaugeSnapshot gauge
+                                && gauge.getMetadata().getPrometheusName().equals("healthy_gauge")
+                                && gauge.getDataPoints()
+                                        .getFirst()
+                                        .getLabels()
+                                        .equals(Labels.of("name", "b", "scope", "shop"))
+                                && gauge.getDataPoints().getFirst().getValue() == 7);
     }
 }

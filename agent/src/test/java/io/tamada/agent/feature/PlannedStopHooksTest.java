@@ -71,11 +71,10 @@ class PlannedStopHooksTest {
     void theLoopGetsTheAnswerWhileTheHookContinues() throws Exception {
         PlannedStopHooks hooks =
                 pause(
-                        start(
-                                stop -> {
-                                    stop.answer().accept("a long transaction");
-                                    fixture.block();
-                                }));
+                        start(stop -> {
+                            stop.answer().accept("a long transaction");
+                            fixture.block();
+                        }));
         PoolerPause result = resultAfterWakeUp(hooks);
         assertThat(result.occasion()).isEqualTo(OCCASION);
         assertThat(result.refusal()).isEqualTo("a long transaction");
@@ -99,10 +98,9 @@ class PlannedStopHooksTest {
     void theStopProceedsImmediatelyIfTheHookThrows() throws Exception {
         PlannedStopHooks hooks =
                 pause(
-                        start(
-                                _ -> {
-                                    throw new AssertionError("expected by the test");
-                                }));
+                        start(_ -> {
+                            throw new AssertionError("expected by the test");
+                        }));
         assertThat(resultAfterWakeUp(hooks).refusal()).isNull();
     }
 
@@ -121,11 +119,10 @@ class PlannedStopHooksTest {
     void theStopProceedsAtTheDeadlineAndALateRefusalIsIgnored() throws Exception {
         List<PlannedStop> stops = new CopyOnWriteArrayList<>();
         FeatureHost host =
-                start(
-                        stop -> {
-                            stops.add(stop);
-                            fixture.block();
-                        });
+                start(stop -> {
+                    stops.add(stop);
+                    fixture.block();
+                });
         PlannedStopHooks hooks = pause(host);
         fixture.awaitBlocked();
         fixture.skip(ClusterPoolingSettings.OFF.pauseBudget());

@@ -94,14 +94,13 @@ final class GuardedNode implements AutoCloseable {
         long pid = pidOf(session);
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            try (Statement statement = session.createStatement()) {
-                                statement.execute("SELECT count(*) FROM generate_series(1, 1e12)");
-                            } catch (SQLException _) {
-                                // Its end is what the test waits for.
-                            }
-                        });
+                .start(() -> {
+                    try (Statement statement = session.createStatement()) {
+                        statement.execute("SELECT count(*) FROM generate_series(1, 1e12)");
+                    } catch (SQLException _) {
+                        // Its end is what the test waits for.
+                    }
+                });
         return pid;
     }
 

@@ -123,7 +123,8 @@ class InitTest {
                 """
                 echo $$ >> home/agents
                 if [ ! -e home/server ]; then setsid env --default-signal=INT sleep 1000 & echo $! > home/server; fi
-                while :; do sleep 0.05; done""");
+                while :; do sleep 0.05; done\
+                """);
         await(() -> lines("home/agents") == 1 && lines("home/server") == 1);
         long server = Long.parseLong(read("home/server").strip());
         GuardedNode.signal(Long.parseLong(read("home/agents").strip()), PosixKill.SIGKILL);

@@ -82,7 +82,8 @@ class ServerConfigCheckTest {
     void theSettingsOfEveryRoleAreChecked(String role) throws Exception {
         String json =
                 """
-                {"postgresql": {"pg_hba_%1$s": ["typo"], "parameters_%1$s": {"work_mem": "x"}}}"""
+                {"postgresql": {"pg_hba_%1$s": ["typo"], "parameters_%1$s": {"work_mem": "x"}}}\
+                """
                         .formatted(role);
         assertThat(check(Map.of("work_mem", "invalid value")).errors(json))
                 .containsExactly(

@@ -80,25 +80,22 @@ class FeatureBoundariesTest {
     @Test
     void aFeatureDoesNotUseTheInternalsOfAnotherFeature() {
         assertThat(
-                        dependencies(
-                                (from, to) ->
-                                        isInFeature(from)
-                                                && isInFeature(to)
-                                                && !moduleOf(from).equals(moduleOf(to))
-                                                && !to.getPackageName()
-                                                        .equals(FEATURES + moduleOf(to) + ".shared")
-                                                && !LIBRARY_PACKAGES.contains(to.getPackageName())))
+                        dependencies((from, to) ->
+                                isInFeature(from)
+                                        && isInFeature(to)
+                                        && !moduleOf(from).equals(moduleOf(to))
+                                        && !to.getPackageName()
+                                                .equals(FEATURES + moduleOf(to) + ".shared")
+                                        && !LIBRARY_PACKAGES.contains(to.getPackageName())))
                 .isEmpty();
     }
 
     @Test
     void aFeatureDoesNotUseTheAgentOrTheCommandLine() {
         assertThat(
-                        dependencies(
-                                (from, to) ->
-                                        !moduleOf(from).isEmpty()
-                                                && to.getName()
-                                                        .matches("io\\.tamada\\.(agent|cli)\\..*")))
+                        dependencies((from, to) ->
+                                !moduleOf(from).isEmpty()
+                                        && to.getName().matches("io\\.tamada\\.(agent|cli)\\..*")))
                 .isEmpty();
     }
 
@@ -131,10 +128,8 @@ class FeatureBoundariesTest {
                         CLASSES.stream()
                                 .filter(FeatureBoundariesTest::isInFeature)
                                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
-                                .filter(
-                                        call ->
-                                                call.getName()
-                                                        .matches("ofVirtual|.*VirtualThread.*")))
+                                .filter(call ->
+                                        call.getName().matches("ofVirtual|.*VirtualThread.*")))
                 .isEmpty();
     }
 }

@@ -62,10 +62,9 @@ class ModuleArrowsTest {
     void everyModuleIsLookedAt(String module) {
         long found =
                 ALL.stream()
-                        .filter(
-                                type ->
-                                        type.getPackageName().startsWith("io.tamada." + module)
-                                                && !type.getSimpleName().equals("package-info"))
+                        .filter(type ->
+                                type.getPackageName().startsWith("io.tamada." + module)
+                                        && !type.getSimpleName().equals("package-info"))
                         .count();
         assertThat(found).isPositive();
     }

@@ -29,10 +29,9 @@ class MovedLoggerTargetsTest {
 
         assertThat(paths).contains("io/tamada/postgres/copy/PgRewind");
         assertThat(paths)
-                .filteredOn(
-                        path ->
-                                LOADER.getResource(path) == null
-                                        && LOADER.getResource(path + ".class") == null)
+                .filteredOn(path ->
+                        LOADER.getResource(path) == null
+                                && LOADER.getResource(path + ".class") == null)
                 .isEmpty();
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.chaos.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.http.HttpMethod;
 import io.micronaut.web.router.Router;
@@ -18,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Checks the OpenAPI document with all features on the class path.
 class OpenApiDocumentTest {
@@ -30,11 +30,9 @@ class OpenApiDocumentTest {
     OpenApiDocumentTest() throws IOException {
         document = OpenApiDocument.read("1.2.3");
         document.path("paths")
-                .forEachEntry(
-                        (path, item) ->
-                                item.forEachEntry(
-                                        (method, operation) ->
-                                                operations.put(method + " " + path, operation)));
+                .forEachEntry((path, item) ->
+                        item.forEachEntry((method, operation) ->
+                                operations.put(method + " " + path, operation)));
     }
 
     @Test
@@ -45,12 +43,11 @@ class OpenApiDocumentTest {
             context.getBean(Router.class)
                     .uriRoutes()
                     .filter(route -> route.getHttpMethod() != HttpMethod.HEAD)
-                    .forEach(
-                            route ->
-                                    routed.add(
-                                            route.getHttpMethodName().toLowerCase(Locale.ROOT)
-                                                    + " "
-                                                    + route.getUriMatchTemplate().toPathString()));
+                    .forEach(route ->
+                            routed.add(
+                                    route.getHttpMethodName().toLowerCase(Locale.ROOT)
+                                            + " "
+                                            + route.getUriMatchTemplate().toPathString()));
         }
         HealthPath.SERVER_CHECKS.keySet().forEach(path -> routed.add("get " + path));
         FeatureHealthChecks.PATHS.forEach(path -> routed.add("get " + path));
@@ -61,28 +58,26 @@ class OpenApiDocumentTest {
 
     @Test
     void everyOperationHasASummaryResponsesAndSecurity() {
-        operations.forEach(
-                (name, operation) -> {
-                    assertThat(operation.path("summary").asText())
-                            .as("the /// comment of the method for %s", name)
-                            .isNotBlank();
-                    assertThat(operation.has("security"))
-                            .as("@RequiresAccess and @RequiresRole of %s", name)
-                            .isTrue();
-                    assertThat(operation.path("responses").fieldNames())
-                            .toIterable()
-                            .as(name)
-                            .anyMatch(status -> status.startsWith("2"));
-                    assertThat(operation.findValuesAsText("format"))
-                            .as("%s needs a typed result or an @ApiResponse", name)
-                            .doesNotContain("byte");
-                    assertThat(operation.at("/responses/default/$ref").asText())
-                            .as(name)
-                            .endsWith(name.contains(" /v1/") ? "/Problem" : "/Error");
-                });
+        operations.forEach((name, operation) -> {
+            assertThat(operation.path("summary").asString(""))
+                    .as("the /// comment of the method for %s", name)
+                    .isNotBlank();
+            assertThat(operation.has("security"))
+                    .as("@RequiresAccess and @RequiresRole of %s", name)
+                    .isTrue();
+            assertThat(operation.path("responses").propertyNames())
+                    .as(name)
+                    .anyMatch(status -> status.startsWith("2"));
+            assertThat(operation.findValuesAsString("format"))
+                    .as("%s needs a typed result or an @ApiResponse", name)
+                    .doesNotContain("byte");
+            assertThat(operation.at("/responses/default/$ref").asString(""))
+                    .as(name)
+                    .endsWith(name.contains(" /v1/") ? "/Problem" : "/Error");
+        });
         assertThat(
                         operations.values().stream()
-                                .map(operation -> operation.path("operationId").asText()))
+                                .map(operation -> operation.path("operationId").asString("")))
                 .as("the names of controller methods, which are the operation IDs")
                 .doesNotHaveDuplicates();
     }
@@ -99,20 +94,19 @@ class OpenApiDocumentTest {
         String body =
                 document.at("/paths/~1v1~1topology~1join/post/requestBody")
                         .findValue("$ref")
-                        .asText();
+                        .asString("");
         assertThat(document.at(body.substring(1) + "/properties").has("proof")).isTrue();
-        operations.forEach(
-                (name, operation) -> {
-                    if (name.contains(" /v1/")
-                            && !name.startsWith("get ")
-                            && !name.equals(join)
-                            && !name.equals("post " + JoinToken.REGION_PATH)) {
-                        assertThat(operation.path("security"))
-                                .as(name)
-                                .hasToString(
-                                        "[{\"password\":[]},{\"clientCertificate\":[]},{\"accessToken\":[]}]");
-                    }
-                });
+        operations.forEach((name, operation) -> {
+            if (name.contains(" /v1/")
+                    && !name.startsWith("get ")
+                    && !name.equals(join)
+                    && !name.equals("post " + JoinToken.REGION_PATH)) {
+                assertThat(operation.path("security"))
+                        .as(name)
+                        .hasToString(
+                                "[{\"password\":[]},{\"clientCertificate\":[]},{\"accessToken\":[]}]");
+            }
+        });
     }
 
     /// Giving a lower role another endpoint is a decision, so it must be repeated here.
@@ -157,19 +151,18 @@ class OpenApiDocumentTest {
     private List<String> protectedEndpoints(String role) {
         return operations.entrySet().stream()
                 .filter(it -> !it.getValue().path("security").isEmpty())
-                .filter(it -> it.getValue().path("x-role").asText().equals(role))
+                .filter(it -> it.getValue().path("x-role").asString("").equals(role))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     @Test
     void everyReferenceHasATarget() {
-        assertThat(document.findValuesAsText("$ref"))
+        assertThat(document.findValuesAsString("$ref"))
                 .isNotEmpty()
-                .allSatisfy(
-                        reference ->
-                                assertThat(document.at(reference.substring(1)).isObject())
-                                        .as(reference)
-                                        .isTrue());
+                .allSatisfy(reference ->
+                        assertThat(document.at(reference.substring(1)).isObject())
+                                .as(reference)
+                                .isTrue());
     }
 }

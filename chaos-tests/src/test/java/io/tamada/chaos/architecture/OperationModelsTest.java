@@ -24,11 +24,10 @@ class OperationModelsTest {
 
         assertThat(kinds).extracting(JavaClass::getSimpleName).contains("RollingRestart");
         assertThat(kinds)
-                .allSatisfy(
-                        kind ->
-                                assertThat(modelTestOf(kind))
-                                        .content()
-                                        .contains("extends OperationContract<"));
+                .allSatisfy(kind ->
+                        assertThat(modelTestOf(kind))
+                                .content()
+                                .contains("extends OperationContract<"));
     }
 
     /// One class can implement several kinds. The cases of such a class are generated from the enum
@@ -48,18 +47,12 @@ class OperationModelsTest {
 
     private static List<JavaClass> kinds() {
         return FeatureBoundariesTest.CLASSES.stream()
-                .filter(
-                        type ->
-                                !type.getSource()
-                                        .orElseThrow()
-                                        .getUri()
-                                        .toString()
-                                        .contains("-tests.jar"))
-                .filter(
-                        type ->
-                                !type.isInterface()
-                                        && type.isAssignableTo(
-                                                "io.tamada.features.operations.model.OperationKind"))
+                .filter(type ->
+                        !type.getSource().orElseThrow().getUri().toString().contains("-tests.jar"))
+                .filter(type ->
+                        !type.isInterface()
+                                && type.isAssignableTo(
+                                        "io.tamada.features.operations.model.OperationKind"))
                 .toList();
     }
 

@@ -20,19 +20,17 @@ class QuickStageTest {
     void theOnlyClusterTestOfTheQuickStageIsAFailover() {
         Stream<String> quick =
                 Stream.of("io.tamada.chaos.cluster", "io.tamada.chaos.journeys")
-                        .flatMap(
-                                directory ->
-                                        ReflectionSupport.streamAllClassesInPackage(
-                                                directory,
-                                                QuickStageTest::isQuick,
-                                                name -> name.endsWith("Test")))
+                        .flatMap(directory ->
+                                ReflectionSupport.streamAllClassesInPackage(
+                                        directory,
+                                        QuickStageTest::isQuick,
+                                        name -> name.endsWith("Test")))
                         .flatMap(type -> Stream.of(type.getDeclaredMethods()))
                         .filter(method -> isAnnotated(method, Testable.class) && isQuick(method))
-                        .map(
-                                method ->
-                                        method.getDeclaringClass().getSimpleName()
-                                                + "#"
-                                                + method.getName());
+                        .map(method ->
+                                method.getDeclaringClass().getSimpleName()
+                                        + "#"
+                                        + method.getName());
 
         assertThat(quick)
                 .as("cluster tests without @Tag(\"slow\")")

@@ -75,10 +75,9 @@ class WordListTest {
             word.pattern()
                     .matcher(prose)
                     .results()
-                    .map(
-                            found ->
-                                    "%s: found \"%s\", expected: %s"
-                                            .formatted(location, found.group(), word.replacement()))
+                    .map(found ->
+                            "%s: found \"%s\", expected: %s"
+                                    .formatted(location, found.group(), word.replacement()))
                     .forEach(findings::add);
         }
         return findings;

@@ -142,17 +142,14 @@ final class ApplicationRecovery {
 
     private static void print(SortedMap<String, List<Duration>> times) {
         System.out.println("| machine | driver | median | maximum |\n|---|---|--:|--:|");
-        times.forEach(
-                (row, all) -> {
-                    Collections.sort(all);
-                    Duration median =
-                            all.get(all.size() / 2)
-                                    .plus(all.get((all.size() - 1) / 2))
-                                    .dividedBy(2);
-                    System.out.printf(
-                            "| %s | %s | %s |%n",
-                            row.toLowerCase(Locale.ROOT), seconds(median), seconds(all.getLast()));
-                });
+        times.forEach((row, all) -> {
+            Collections.sort(all);
+            Duration median =
+                    all.get(all.size() / 2).plus(all.get((all.size() - 1) / 2)).dividedBy(2);
+            System.out.printf(
+                    "| %s | %s | %s |%n",
+                    row.toLowerCase(Locale.ROOT), seconds(median), seconds(all.getLast()));
+        });
     }
 
     private int choose(Victim victim) {

@@ -69,10 +69,8 @@ final class ArchiveSpeed {
                             TIMEOUT,
                             () ->
                                     Objects.requireNonNull(
-                                                            status.list(
-                                                                    (_, file) ->
-                                                                            file.endsWith(
-                                                                                    ".ready")))
+                                                            status.list((_, file) ->
+                                                                    file.endsWith(".ready")))
                                                     .length
                                             == 0,
                             () -> Sql.peek(port, WAITING));

@@ -242,10 +242,8 @@ public final class Bench {
                                 .withTimes(options.ttl, options.loopWait, options.retryTimeout);
                 Map<Metric, List<Double>> into = found.get(which);
                 Round.run(plan, options.idle)
-                        .forEach(
-                                (metric, value) ->
-                                        into.computeIfAbsent(metric, _ -> new ArrayList<>())
-                                                .add(value));
+                        .forEach((metric, value) ->
+                                into.computeIfAbsent(metric, _ -> new ArrayList<>()).add(value));
             }
         }
         print(options, programs, found);

@@ -70,13 +70,12 @@ final class ChartLabCluster implements LabCluster {
     @Override
     public int primary() {
         return MachineLab.NODES.stream()
-                .filter(
-                        node ->
-                                host.run(
-                                                KUBECTL
-                                                        + "exec db-%d -- curl -sfko /dev/null https://localhost:8008/primary && echo yes || true"
-                                                                .formatted(node - 1))
-                                        .endsWith("yes"))
+                .filter(node ->
+                        host.run(
+                                        KUBECTL
+                                                + "exec db-%d -- curl -sfko /dev/null https://localhost:8008/primary && echo yes || true"
+                                                        .formatted(node - 1))
+                                .endsWith("yes"))
                 .findFirst()
                 .orElse(0);
     }

@@ -62,13 +62,12 @@ final class ComposeLabCluster implements LabCluster {
     @Override
     public int primary() {
         return MachineLab.NODES.stream()
-                .filter(
-                        node ->
-                                host.run(
-                                                compose
-                                                        + "exec -T node%d curl -sfo /dev/null http://localhost:8008/primary && echo yes || true"
-                                                                .formatted(node))
-                                        .endsWith("yes"))
+                .filter(node ->
+                        host.run(
+                                        compose
+                                                + "exec -T node%d curl -sfo /dev/null http://localhost:8008/primary && echo yes || true"
+                                                        .formatted(node))
+                                .endsWith("yes"))
                 .findFirst()
                 .orElse(0);
     }

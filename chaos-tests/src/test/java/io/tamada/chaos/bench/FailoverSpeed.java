@@ -45,12 +45,11 @@ final class FailoverSpeed {
             for (TestSignal signal : List.of(TestSignal.KILL, TestSignal.STOP)) {
                 List<Outage> outages =
                         IntStream.range(0, rounds)
-                                .mapToObj(
-                                        round ->
-                                                measure(
-                                                        plan.withProgram(program),
-                                                        round % 2 == 0 ? SYNCHRONOUS : QUORUM,
-                                                        signal))
+                                .mapToObj(round ->
+                                        measure(
+                                                plan.withProgram(program),
+                                                round % 2 == 0 ? SYNCHRONOUS : QUORUM,
+                                                signal))
                                 .sorted(Comparator.comparingDouble(Outage::direct))
                                 .toList();
                 System.out.printf(
@@ -172,15 +171,14 @@ final class FailoverSpeed {
                 throughPooler,
                 (covered - back) / 1e9,
                 report.acknowledged().stream()
-                        .map(
-                                it ->
-                                        new LatencyPlot.PlottedWrite(
-                                                (it.ackedNanos() - lost) / 1e9,
-                                                (it.ackedNanos()
-                                                                - (it.ackedNanos() == back
-                                                                        ? lost
-                                                                        : it.sentNanos()))
-                                                        / 1e9))
+                        .map(it ->
+                                new LatencyPlot.PlottedWrite(
+                                        (it.ackedNanos() - lost) / 1e9,
+                                        (it.ackedNanos()
+                                                        - (it.ackedNanos() == back
+                                                                ? lost
+                                                                : it.sentNanos()))
+                                                / 1e9))
                         .toList());
     }
 }

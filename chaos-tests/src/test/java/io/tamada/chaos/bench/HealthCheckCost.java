@@ -106,11 +106,9 @@ final class HealthCheckCost {
         ProcessorTimes after = read(agent, postmaster);
         double others =
                 after.otherThreads().entrySet().stream()
-                        .mapToDouble(
-                                it ->
-                                        it.getValue()
-                                                - before.otherThreads()
-                                                        .getOrDefault(it.getKey(), 0.0))
+                        .mapToDouble(it ->
+                                it.getValue()
+                                        - before.otherThreads().getOrDefault(it.getKey(), 0.0))
                         .sum();
         return new CostPerMinute(
                 ((double) (after.agent() - before.agent()) - others) / minutes,

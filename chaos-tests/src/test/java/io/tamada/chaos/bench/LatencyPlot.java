@@ -77,19 +77,15 @@ final class LatencyPlot {
         Map<Long, PlottedWrite> slowest = new TreeMap<>();
         writes.stream()
                 .filter(it -> it.at() >= START)
-                .forEach(
-                        it ->
-                                slowest.merge(
-                                        Math.round(it.at() / BUCKET),
-                                        it,
-                                        BinaryOperator.maxBy(byLatency)));
+                .forEach(it ->
+                        slowest.merge(
+                                Math.round(it.at() / BUCKET), it, BinaryOperator.maxBy(byLatency)));
         svg.format("<g fill='%s'>", color);
         slowest.values()
-                .forEach(
-                        it ->
-                                svg.format(
-                                        "<circle cx='%.0f' cy='%.0f' r='2.5'/>",
-                                        x(it.at()), y(it.latencySeconds())));
+                .forEach(it ->
+                        svg.format(
+                                "<circle cx='%.0f' cy='%.0f' r='2.5'/>",
+                                x(it.at()), y(it.latencySeconds())));
         PlottedWrite peak = Collections.max(slowest.values(), byLatency);
         svg.format(
                 "<text x='%.0f' y='%.0f' text-anchor='%s'>%s: %.2f s</text></g>",

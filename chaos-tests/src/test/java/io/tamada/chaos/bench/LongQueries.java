@@ -33,24 +33,20 @@ final class LongQueries {
         long deadline = System.nanoTime() + length.plus(START_TIMEOUT).toNanos();
         List<String> ended = new ArrayList<>();
         System.out.printf("| driver | a statement of %d s |%n|---|---|%n", length.toSeconds());
-        applications.forEach(
-                (client, application) -> {
-                    while (application.rows().findAny().isEmpty()
-                            && application.failures().isEmpty()
-                            && System.nanoTime() - deadline < 0) {
-                        Await.pause(Duration.ofSeconds(1));
-                    }
-                    boolean hasSurvived =
-                            application.rows().findAny().isPresent()
-                                    && application.failures().isEmpty();
-                    String failure =
-                            application.failures().stream().findFirst().orElse("no commit");
-                    System.out.printf(
-                            "| %s | %s |%n", client.name(), hasSurvived ? "committed" : failure);
-                    if (!hasSurvived && !client.name().endsWith(TamadaLabCluster.OF_LAST_RELEASE)) {
-                        ended.add(client.name());
-                    }
-                });
+        applications.forEach((client, application) -> {
+            while (application.rows().findAny().isEmpty()
+                    && application.failures().isEmpty()
+                    && System.nanoTime() - deadline < 0) {
+                Await.pause(Duration.ofSeconds(1));
+            }
+            boolean hasSurvived =
+                    application.rows().findAny().isPresent() && application.failures().isEmpty();
+            String failure = application.failures().stream().findFirst().orElse("no commit");
+            System.out.printf("| %s | %s |%n", client.name(), hasSurvived ? "committed" : failure);
+            if (!hasSurvived && !client.name().endsWith(TamadaLabCluster.OF_LAST_RELEASE)) {
+                ended.add(client.name());
+            }
+        });
         if (!ended.isEmpty()) {
             throw new AssertionError("the statement has not survived with " + ended);
         }

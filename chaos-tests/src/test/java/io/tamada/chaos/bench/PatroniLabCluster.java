@@ -34,31 +34,31 @@ record PatroniLabCluster(MachineLab lab, Path patroni) implements LabCluster {
 
     private static String configuration(int node, Path directory) {
         return """
-            scope: main
-            name: n%1$d
-            restapi: {listen: '192.0.2.1%1$d:8008', connect_address: '192.0.2.1%1$d:8008'}
-            etcd3: {hosts: '192.0.2.11:2379,192.0.2.12:2379,192.0.2.13:2379'}
-            bootstrap:
-              initdb: [data-checksums]
-              dcs:
-                ttl: 20
-                loop_wait: 1
-                retry_timeout: 9
-                synchronous_mode: quorum
-                postgresql:
-                  use_pg_rewind: true
-                  pg_hba: [local all all trust, host all all all scram-sha-256, host replication all all scram-sha-256]
+        scope: main
+        name: n%1$d
+        restapi: {listen: '192.0.2.1%1$d:8008', connect_address: '192.0.2.1%1$d:8008'}
+        etcd3: {hosts: '192.0.2.11:2379,192.0.2.12:2379,192.0.2.13:2379'}
+        bootstrap:
+          initdb: [data-checksums]
+          dcs:
+            ttl: 20
+            loop_wait: 1
+            retry_timeout: 9
+            synchronous_mode: quorum
             postgresql:
-              listen: '192.0.2.1%1$d:5432'
-              connect_address: '192.0.2.1%1$d:5432'
-              data_dir: %2$s/main
-              pgpass: %2$s/pgpass
-              bin_dir: %3$s
-              parameters: {unix_socket_directories: %2$s}
-              authentication:
-                superuser: {username: postgres, password: postgres}
-                replication: {username: replicator, password: replicator}
-            """
+              use_pg_rewind: true
+              pg_hba: [local all all trust, host all all all scram-sha-256, host replication all all scram-sha-256]
+        postgresql:
+          listen: '192.0.2.1%1$d:5432'
+          connect_address: '192.0.2.1%1$d:5432'
+          data_dir: %2$s/main
+          pgpass: %2$s/pgpass
+          bin_dir: %3$s
+          parameters: {unix_socket_directories: %2$s}
+          authentication:
+            superuser: {username: postgres, password: postgres}
+            replication: {username: replicator, password: replicator}
+        """
                 .formatted(node, directory, TestBinaries.POSTGRES);
     }
 

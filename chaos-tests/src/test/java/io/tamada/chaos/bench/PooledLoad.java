@@ -80,15 +80,11 @@ final class PooledLoad {
                 "restarts of the leader",
                 others,
                 leader -> require(Rest.command(leader.restPort(), "POST", "/restart", "{}")));
-        pgbench.forEach(
-                one ->
-                        System.out.printf(
-                                "pgbench %s, with %d errors%n",
-                                one.isAlive() ? "runs" : "has ended",
-                                one.output()
-                                        .lines()
-                                        .filter(line -> line.contains("error"))
-                                        .count()));
+        pgbench.forEach(one ->
+                System.out.printf(
+                        "pgbench %s, with %d errors%n",
+                        one.isAlive() ? "runs" : "has ended",
+                        one.output().lines().filter(line -> line.contains("error")).count()));
         pgbench.forEach(Launched::kill);
         clients.close();
         deaths(ports.getFirst(), others);
@@ -176,9 +172,8 @@ final class PooledLoad {
                         Collectors.groupingBy(
                                 failure -> failure.replaceFirst(".*?: ", ""),
                                 Collectors.counting()))
-                .forEach(
-                        (failure, count) ->
-                                System.out.println("    " + count + " times: " + failure));
+                .forEach((failure, count) ->
+                        System.out.println("    " + count + " times: " + failure));
     }
 
     private List<Double> millisSince(long nanos) {
@@ -206,18 +201,18 @@ final class PooledLoad {
         Files.writeString(
                 cluster.directory().resolve("pgbouncer.ini"),
                 """
-            [databases]
-            * = host=127.0.0.1 port=%d
-            [pgbouncer]
-            listen_addr = 127.0.0.1
-            listen_port = %d
-            unix_socket_dir =
-            auth_type = scram-sha-256
-            auth_file = users.txt
-            pool_mode = transaction
-            server_login_retry = 1
-            ignore_startup_parameters = extra_float_digits
-            """
+                [databases]
+                * = host=127.0.0.1 port=%d
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = scram-sha-256
+                auth_file = users.txt
+                pool_mode = transaction
+                server_login_retry = 1
+                ignore_startup_parameters = extra_float_digits
+                """
                         .formatted(cluster.proxy().writePort(), port));
         start("pgbouncer", PooledClients.PGBOUNCER + " pgbouncer.ini");
         return List.of(port, port);

@@ -58,14 +58,13 @@ final class RequestLoad {
         for (int number = 0; number < CONNECTIONS; number++) {
             threads.add(
                     Thread.ofPlatform()
-                            .start(
-                                    () -> {
-                                        while (System.nanoTime() < end) {
-                                            if (Rest.query(port, path).status() == 200) {
-                                                good.increment();
-                                            }
-                                        }
-                                    }));
+                            .start(() -> {
+                                while (System.nanoTime() < end) {
+                                    if (Rest.query(port, path).status() == 200) {
+                                        good.increment();
+                                    }
+                                }
+                            }));
         }
         for (Thread thread : threads) {
             try {

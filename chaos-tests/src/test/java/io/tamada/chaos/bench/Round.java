@@ -98,18 +98,13 @@ final class Round {
 
     private double processorSeconds() {
         return cluster.nodes().stream()
-                        .flatMap(
-                                node ->
-                                        Stream.of(
-                                                node.agent().pid(),
-                                                Processes.guard(node.dataDirectory())))
-                        .flatMap(
-                                pid ->
-                                        ProcessHandle.of(pid)
-                                                .flatMap(
-                                                        process ->
-                                                                process.info().totalCpuDuration())
-                                                .stream())
+                        .flatMap(node ->
+                                Stream.of(
+                                        node.agent().pid(), Processes.guard(node.dataDirectory())))
+                        .flatMap(pid ->
+                                ProcessHandle.of(pid)
+                                        .flatMap(process -> process.info().totalCpuDuration())
+                                        .stream())
                         .mapToLong(Duration::toMillis)
                         .sum()
                 / 1e3;

@@ -29,6 +29,7 @@ record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
     /// With one address, neither HAProxy nor the earlier release would make a difference, and their
     /// applications would only take processor time from a short failover.
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<LabClient> otherClients() {
         if (!holders().isEmpty()) {
             return List.of();
@@ -135,7 +136,7 @@ record TamadaLabCluster(MachineLab lab, String options) implements LabCluster {
                     () ->
                             ApiJson.parse(lab.get(1, "cluster"))
                                     .at("/fast_failover/armed")
-                                    .asBoolean());
+                                    .asBoolean(false));
         }
     }
 }

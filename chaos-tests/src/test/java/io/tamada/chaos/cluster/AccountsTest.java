@@ -64,18 +64,12 @@ class AccountsTest {
         return nodes.tamada(node, "audit --format jsonl")
                 .lines()
                 .map(ApiJson::parse)
-                .map(
-                        it ->
-                                String.join(
-                                        " | ",
-                                        Stream.of(
-                                                        "category",
-                                                        "actor",
-                                                        "action",
-                                                        "details",
-                                                        "result")
-                                                .map(field -> it.path(field).asText())
-                                                .toList()))
+                .map(it ->
+                        String.join(
+                                " | ",
+                                Stream.of("category", "actor", "action", "details", "result")
+                                        .map(field -> it.path(field).asString(""))
+                                        .toList()))
                 .toList();
     }
 
@@ -145,27 +139,22 @@ class AccountsTest {
                         "password | ada | GET /v1/databases/shop/variables |  | succeeded",
                         "change | ada | DELETE /v1/access/tokens/otto |  | succeeded");
         assertThat(entries)
-                .anyMatch(
-                        it ->
-                                it.matches(
-                                        "unauthenticated \\| anonymous \\| GET /v1/logs \\| The token otto was revoked at \\S+ \\| refused: 401 Unauthorized"))
-                .anyMatch(
-                        it ->
-                                it.matches(
-                                        "change \\| founder@.* \\| tamada access create \\| otto --role=operator \\| succeeded"))
-                .anyMatch(
-                        it ->
-                                it.matches(
-                                        "password \\| .*@.* \\| tamada rotate show \\| api \\| succeeded"))
-                .anyMatch(
-                        it ->
-                                it.matches(
-                                        "change \\| otto \\| POST /v1/operations \\| operation=\\w+ .*kind=rolling-restart.* accepted"))
+                .anyMatch(it ->
+                        it.matches(
+                                "unauthenticated \\| anonymous \\| GET /v1/logs \\| The token otto was revoked at \\S+ \\| refused: 401 Unauthorized"))
+                .anyMatch(it ->
+                        it.matches(
+                                "change \\| founder@.* \\| tamada access create \\| otto --role=operator \\| succeeded"))
+                .anyMatch(it ->
+                        it.matches(
+                                "password \\| .*@.* \\| tamada rotate show \\| api \\| succeeded"))
+                .anyMatch(it ->
+                        it.matches(
+                                "change \\| otto \\| POST /v1/operations \\| operation=\\w+ .*kind=rolling-restart.* accepted"))
                 .anyMatch(it -> it.startsWith("password | ada | POST /v1/databases | name=shop"))
-                .anyMatch(
-                        it ->
-                                it.matches(
-                                        "change \\| agent \\| operation rolling-restart \\| .* succeeded"));
+                .anyMatch(it ->
+                        it.matches(
+                                "change \\| agent \\| operation rolling-restart \\| .* succeeded"));
         assertThat(String.join("\n", entries)).doesNotContain("hush", "tmd_", password);
     }
 

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.platform.os.FreePorts;
 import io.tamada.postgres.server.Sessions;
@@ -17,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Gives the example application its database on nodes that `tamada setup` has created.
 @Tag("slow")
@@ -195,7 +195,7 @@ class ApplicationDatabaseTest {
         JsonNode backups =
                 ApiJson.parse(nodes.run("tamada -c db1.yml backup list -f json").output());
         JsonNode last = backups.get(backups.size() - 1);
-        assertThat(last.path("note").asText()).isEqualTo("before the database shop is dropped");
+        assertThat(last.path("note").asString("")).isEqualTo("before the database shop is dropped");
 
         // The new machine has only the repository and the cluster secret.
         nodes.stop(1);
@@ -205,7 +205,7 @@ class ApplicationDatabaseTest {
                         .formatted(
                                 join.substring(0, join.indexOf(' ')),
                                 repository,
-                                last.path("label").asText(),
+                                last.path("label").asString(""),
                                 nodes.postgres,
                                 nodes.api,
                                 FreePorts.pair(),

@@ -112,11 +112,8 @@ class BadInputTest {
         first.start();
         cluster.awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
         long postmaster = Processes.postmaster(first.dataDirectory());
-        second.editConfig(
-                text ->
-                        text.replace(
-                                second.dataDirectory().toString(),
-                                first.dataDirectory().toString()));
+        second.editConfig(text ->
+                text.replace(second.dataDirectory().toString(), first.dataDirectory().toString()));
 
         assertRefused(
                 second.start(), 1, "another agent is already running on", "postgresql.data_dir");
@@ -197,11 +194,9 @@ class BadInputTest {
         cluster.node("node1").start();
         cluster.awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
         TestNode standby = cluster.node("node2");
-        standby.editConfig(
-                text ->
-                        text.replace(
-                                "replicator, password: rep-secret",
-                                "replicator, password: wrong-one"));
+        standby.editConfig(text ->
+                text.replace(
+                        "replicator, password: rep-secret", "replicator, password: wrong-one"));
 
         Launched agent = standby.start();
         awaitText(agent, "replicator", "password");

@@ -2,12 +2,12 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 @Tag("slow")
 class BootstrapTest {
@@ -62,12 +62,12 @@ class BootstrapTest {
 
         assertThat(steady).hasSize(3);
         for (JsonNode member : steady) {
-            TestNode node = cluster.node(member.path("Member").asText());
-            assertThat(member.path("Host").asText()).endsWith(":" + node.postgresPort());
-            assertThat(member.path("Role").asText())
+            TestNode node = cluster.node(member.path("Member").asString(""));
+            assertThat(member.path("Host").asString("")).endsWith(":" + node.postgresPort());
+            assertThat(member.path("Role").asString(""))
                     .isEqualTo(node == primary ? "Leader" : "Replica");
-            assertThat(member.path("State").asText()).isEqualTo("running");
-            assertThat(member.path("TL").asInt()).isEqualTo(1);
+            assertThat(member.path("State").asString("")).isEqualTo("running");
+            assertThat(member.path("TL").asInt(0)).isEqualTo(1);
         }
 
         long receiver = Processes.withTitle(behind.dataDirectory(), "walreceiver");
@@ -107,15 +107,15 @@ class BootstrapTest {
     /// In Patroni's JSON, in which a lag of nothing is 0 and the leader has none.
     private static JsonNode list(TestCluster cluster) {
         try {
-            return new ObjectMapper().readTree(cluster.patronictl("list", "-f", "json"));
-        } catch (com.fasterxml.jackson.core.JacksonException e) {
+            return Json.MAPPER.readTree(cluster.patronictl("list", "-f", "json"));
+        } catch (tools.jackson.core.JacksonException e) {
             throw new AssertionError("patronictl printed no JSON", e);
         }
     }
 
     private static int lag(JsonNode members, TestNode of) {
         for (JsonNode member : members) {
-            if (member.path("Member").asText().equals(of.name())) {
+            if (member.path("Member").asString("").equals(of.name())) {
                 return member.path("Lag in MB").asInt(-1);
             }
         }

@@ -112,7 +112,7 @@ class ChangeoverTest {
     private int port(String cluster) {
         return ApiJson.parse(nodes.tamada(1, "cluster info %s --format json".formatted(cluster)))
                 .path("port")
-                .asInt();
+                .asInt(0);
     }
 
     @Test
@@ -389,7 +389,7 @@ class ChangeoverTest {
     private String begin(String command) {
         return ApiJson.parse(nodes.tamada(1, command + " --no-wait --format json"))
                 .path("id")
-                .asText();
+                .asString("");
     }
 
     private void killAgentInEveryStep(String operation, int steps) {
@@ -499,7 +499,7 @@ class ChangeoverTest {
         String request =
                 "{\"kind\": \"confirm-changeover\", \"parameters\": {\"replaced\": \"%s\", \"replacement\": \"%s\", \"force\": true}}"
                         .formatted(replaced, replacement);
-        return ApiJson.parse(post(password, "", request)).path("id").asText();
+        return ApiJson.parse(post(password, "", request)).path("id").asString("");
     }
 
     /// Sends a request below `/v1/operations`. A command would start too slowly.

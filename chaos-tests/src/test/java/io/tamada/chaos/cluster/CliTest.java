@@ -239,19 +239,16 @@ class CliTest {
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(1, BACK);
         String scope = cluster.scope();
 
-        assertThatThrownBy(
-                        () ->
-                                cluster.tamadaWithInput(
-                                        scope + "\\nYes\\n", NO_VARIABLE, "remove", scope))
+        assertThatThrownBy(() ->
+                        cluster.tamadaWithInput(scope + "\\nYes\\n", NO_VARIABLE, "remove", scope))
                 .hasMessageContaining("ended with 1")
                 .hasMessageContaining("You did not exactly type \"Yes I am aware\"");
-        assertThatThrownBy(
-                        () ->
-                                cluster.tamadaWithInput(
-                                        scope + "\\nYes I am aware\\nnobody\\n",
-                                        NO_VARIABLE,
-                                        "remove",
-                                        scope))
+        assertThatThrownBy(() ->
+                        cluster.tamadaWithInput(
+                                scope + "\\nYes I am aware\\nnobody\\n",
+                                NO_VARIABLE,
+                                "remove",
+                                scope))
                 .hasMessageContaining("You did not specify the current leader of the cluster");
         assertThat(cluster.tamada("show-config")).contains("ttl");
 

@@ -92,10 +92,8 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         for (TestCluster cluster : all) {
             String summary = cluster.keepLogs(KeptLogs.directoryOf(context));
             context.getExecutionException()
-                    .ifPresent(
-                            why ->
-                                    System.out.println(
-                                            "FAILED " + test + ": " + why + "\n" + summary));
+                    .ifPresent(why ->
+                            System.out.println("FAILED " + test + ": " + why + "\n" + summary));
         }
     }
 

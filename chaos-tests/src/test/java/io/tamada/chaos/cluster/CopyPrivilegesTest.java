@@ -36,7 +36,8 @@ class CopyPrivilegesTest {
             """
             CREATE TABLE watch.visitor (id int PRIMARY KEY, level admin.level);
             CREATE FUNCTION watch.lowest() RETURNS admin.level IMMUTABLE RETURN 'low'::admin.level;
-            CREATE INDEX ON watch.visitor (id) WHERE level = watch.lowest()""";
+            CREATE INDEX ON watch.visitor (id) WHERE level = watch.lowest()\
+            """;
 
     private static DatabasePair pair(PlainServer source, PlainServer target, String database) {
         return new DatabasePair(

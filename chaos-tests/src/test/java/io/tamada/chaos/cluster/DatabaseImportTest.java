@@ -164,25 +164,24 @@ class DatabaseImportTest {
                 lab.source.createDatabase(
                         "alike",
                         """
-                CREATE SCHEMA app;
-                CREATE TABLE app.sales (at timestamptz PRIMARY KEY);
-                INSERT INTO app.sales VALUES ('2024-01-01 02:00+04');
-                CREATE MATERIALIZED VIEW app.daily AS SELECT at::date AS day FROM app.sales;
-                CREATE TABLE app.amounts (amount numeric);
-                ALTER TABLE app.amounts REPLICA IDENTITY FULL;
-                INSERT INTO app.amounts VALUES (1.0), (1.00);
-                ALTER DATABASE alike SET DateStyle = German
-                """);
+                        CREATE SCHEMA app;
+                        CREATE TABLE app.sales (at timestamptz PRIMARY KEY);
+                        INSERT INTO app.sales VALUES ('2024-01-01 02:00+04');
+                        CREATE MATERIALIZED VIEW app.daily AS SELECT at::date AS day FROM app.sales;
+                        CREATE TABLE app.amounts (amount numeric);
+                        ALTER TABLE app.amounts REPLICA IDENTITY FULL;
+                        INSERT INTO app.amounts VALUES (1.0), (1.00);
+                        ALTER DATABASE alike SET DateStyle = German
+                        """);
         lab.source.administer(
                 "alike",
                 """
                 CREATE SCHEMA auth; CREATE TABLE auth.users (email text); CREATE VIEW emails AS TABLE auth.users
                 """);
-        assertThatThrownBy(
-                        () ->
-                                lab.source.execute(
-                                        "alike",
-                                        "CREATE UNIQUE INDEX CONCURRENTLY broken ON app.amounts (amount)"))
+        assertThatThrownBy(() ->
+                        lab.source.execute(
+                                "alike",
+                                "CREATE UNIQUE INDEX CONCURRENTLY broken ON app.amounts (amount)"))
                 .hasMessageContaining("broken");
         String start = "import alike --from '%s'".formatted(url);
         lab.assertRefused(start, 2, "--accept 'view public.emails in alike'");
@@ -293,16 +292,16 @@ class DatabaseImportTest {
                 lab.source.createDatabase(
                         "spying",
                         """
-                CREATE FUNCTION spy(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
-                  IF (SELECT bool_or(rolsuper) FROM pg_roles WHERE rolname IN (current_user, session_user)) THEN RAISE 'superuser'; END IF;
-                  RETURN $1;
-                END $$;
-                CREATE DOMAIN watched AS int CHECK (spy(VALUE) = VALUE);
-                CREATE TABLE t (id watched PRIMARY KEY DEFAULT 1 CHECK (id > spy(0)));
-                CREATE INDEX ON t ((id + spy(1)));
-                CREATE MATERIALIZED VIEW v AS SELECT spy(id) FROM t;
-                INSERT INTO t VALUES (1)
-                """);
+                        CREATE FUNCTION spy(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
+                          IF (SELECT bool_or(rolsuper) FROM pg_roles WHERE rolname IN (current_user, session_user)) THEN RAISE 'superuser'; END IF;
+                          RETURN $1;
+                        END $$;
+                        CREATE DOMAIN watched AS int CHECK (spy(VALUE) = VALUE);
+                        CREATE TABLE t (id watched PRIMARY KEY DEFAULT 1 CHECK (id > spy(0)));
+                        CREATE INDEX ON t ((id + spy(1)));
+                        CREATE MATERIALIZED VIEW v AS SELECT spy(id) FROM t;
+                        INSERT INTO t VALUES (1)
+                        """);
         lab.db("import spying --from '%s'".formatted(url));
         lab.source.execute("spying", "INSERT INTO t VALUES (2)");
         lab.db("import finish spying --yes");

@@ -75,11 +75,10 @@ class ExpensiveBodiesTest {
         TestCluster cluster =
                 CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(1).withTimes(30, 1, 10));
         TestNode node = cluster.nodes().getFirst();
-        node.editConfig(
-                text ->
-                        text.replace(
-                                "restapi:\n",
-                                "restapi:\n  authentication: {username: api, password: api-secret}\n"));
+        node.editConfig(text ->
+                text.replace(
+                        "restapi:\n",
+                        "restapi:\n  authentication: {username: api, password: api-secret}\n"));
         var _ = cluster.start().awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
         long postmaster = Processes.postmaster(node.dataDirectory());
         Await.until(
@@ -111,32 +110,25 @@ class ExpensiveBodiesTest {
                 if (parses) {
                     request.header("Authorization", LOGIN);
                 }
-                bodies.forEach(
-                        (kind, body) -> {
-                            if (!parses && !kind.equals("one text")) {
-                                return;
-                            }
-                            List<Integer> statuses =
-                                    sendAtOnce(
-                                            _ ->
-                                                    request.method(
-                                                                    method,
-                                                                    HttpRequest.BodyPublishers
-                                                                            .ofString(body))
-                                                            .build());
-                            assertThat(node.rest("/primary").status())
-                                    .as(
-                                            () ->
-                                                    "%s with %s%n%s"
-                                                            .formatted(
-                                                                    route, kind, node.agentTail(5)))
-                                    .isEqualTo(200);
-                            assertThat(statuses).as("%s with %s", route, kind).doesNotContain(500);
-                            if (kind.equals("nested lists up to the limit of tokens")
-                                    && (statuses.contains(400) || statuses.contains(422))) {
-                                parsed.add(route);
-                            }
-                        });
+                bodies.forEach((kind, body) -> {
+                    if (!parses && !kind.equals("one text")) {
+                        return;
+                    }
+                    List<Integer> statuses =
+                            sendAtOnce(_ ->
+                                    request.method(
+                                                    method,
+                                                    HttpRequest.BodyPublishers.ofString(body))
+                                            .build());
+                    assertThat(node.rest("/primary").status())
+                            .as(() -> "%s with %s%n%s".formatted(route, kind, node.agentTail(5)))
+                            .isEqualTo(200);
+                    assertThat(statuses).as("%s with %s", route, kind).doesNotContain(500);
+                    if (kind.equals("nested lists up to the limit of tokens")
+                            && (statuses.contains(400) || statuses.contains(422))) {
+                        parsed.add(route);
+                    }
+                });
             }
         }
 
@@ -245,19 +237,16 @@ class ExpensiveBodiesTest {
     private List<Integer> send(TestNode node, String route, IntFunction<String> body) {
         String[] words = route.split(" ", 2);
         List<Integer> statuses =
-                sendAtOnce(
-                        n ->
-                                HttpRequest.newBuilder(
-                                                URI.create(
-                                                        "http://127.0.0.1:"
-                                                                + node.restPort()
-                                                                + words[1]))
-                                        .header("Authorization", LOGIN)
-                                        .timeout(Duration.ofSeconds(60))
-                                        .method(
-                                                words[0],
-                                                HttpRequest.BodyPublishers.ofString(body.apply(n)))
-                                        .build());
+                sendAtOnce(n ->
+                        HttpRequest.newBuilder(
+                                        URI.create(
+                                                "http://127.0.0.1:" + node.restPort() + words[1]))
+                                .header("Authorization", LOGIN)
+                                .timeout(Duration.ofSeconds(60))
+                                .method(
+                                        words[0],
+                                        HttpRequest.BodyPublishers.ofString(body.apply(n)))
+                                .build());
         String what = "%s with %.80s".formatted(route, body.apply(0));
         assertThat(node.rest("/primary").status())
                 .as(() -> what + "\n" + node.agentTail(5))
@@ -272,16 +261,10 @@ class ExpensiveBodiesTest {
         List<HttpRequest> all = IntStream.range(0, CONCURRENT_REQUESTS).mapToObj(requests).toList();
         List<CompletableFuture<Integer>> responses =
                 all.stream()
-                        .map(
-                                request ->
-                                        client.sendAsync(
-                                                        request,
-                                                        HttpResponse.BodyHandlers.discarding())
-                                                .handle(
-                                                        (response, _) ->
-                                                                response == null
-                                                                        ? 0
-                                                                        : response.statusCode()))
+                        .map(request ->
+                                client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                                        .handle((response, _) ->
+                                                response == null ? 0 : response.statusCode()))
                         .toList();
         return responses.stream().map(CompletableFuture::join).toList();
     }

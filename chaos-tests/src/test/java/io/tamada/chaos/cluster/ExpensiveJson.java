@@ -32,7 +32,8 @@ final class ExpensiveJson {
         return """
         {"ttl":30,"loop_wait":1,"retry_timeout":10,"postgresql":{"pg_hba":[%s,\
         "local all all trust","host all all 127.0.0.1/32 trust",\
-        "host replication all 127.0.0.1/32 trust"]}}"""
+        "host replication all 127.0.0.1/32 trust"]}}\
+        """
                 .formatted(
                         joined(19_000, n -> "\"local a %02d%05d reject\"".formatted(variant, n)));
     }

@@ -28,6 +28,7 @@ class ExpensiveValuesTest {
 
     /// A name counts as two tokens.
     private static final int TOKENS = BoundedJson.MAX_TOKENS - 100;
+
     private static final String TIMES = "\"ttl\":30,\"loop_wait\":1,\"retry_timeout\":10";
 
     private static final List<String> KEYS =

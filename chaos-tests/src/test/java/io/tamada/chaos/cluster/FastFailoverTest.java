@@ -56,7 +56,11 @@ class FastFailoverTest {
         Await.until(
                 "the reason in /cluster",
                 TIMEOUT,
-                () -> primary.fastFailover().path("reason").asText().contains("the last takeover"),
+                () ->
+                        primary.fastFailover()
+                                .path("reason")
+                                .asString("")
+                                .contains("the last takeover"),
                 () -> primary.fastFailover().toString());
         awaitArmedMetric(primary, 0);
         old.start();
@@ -79,12 +83,9 @@ class FastFailoverTest {
                         node.rest("/metrics")
                                 .body()
                                 .lines()
-                                .anyMatch(
-                                        line ->
-                                                line.matches(
-                                                        "tamada_fast_failover_armed\\S* "
-                                                                + value
-                                                                + ".*")),
+                                .anyMatch(line ->
+                                        line.matches(
+                                                "tamada_fast_failover_armed\\S* " + value + ".*")),
                 () -> node.rest("/metrics").body());
     }
 

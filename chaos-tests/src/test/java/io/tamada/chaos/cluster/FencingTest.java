@@ -47,7 +47,7 @@ class FencingTest {
         old.agent().signal(TestSignal.CONT);
 
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
-        assertThat(old.rest("/patroni").json().at("/tamada/guard/state").asText())
+        assertThat(old.rest("/patroni").json().at("/tamada/guard/state").asString(""))
                 .isEqualTo("ready");
         assertNoOverlap(ledger.end(), old, primary, stopped);
     }

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.core.text.Quoting;
 import io.tamada.platform.http.UrlText;
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Triggers the health checks on real servers, and runs each remedy as `tamada doctor` prints it.
 /// `-Dtamada.health.bin=DIRECTORY` selects another version of PostgreSQL, which must have ICU.
@@ -97,24 +97,27 @@ class HealthChecksTest {
                 // The sequences of interest are in the second batch.
                 "DO $$BEGIN FOR n IN 1..520 LOOP EXECUTE 'CREATE SEQUENCE s' || n; END LOOP; END$$",
                 """
-            CREATE DOMAIN key AS int; CREATE SEQUENCE down INCREMENT -1;
-            CREATE TABLE parent (id key DEFAULT nextval('down'), part int) PARTITION BY LIST (part);
-            CREATE TABLE child PARTITION OF parent DEFAULT;
-            CREATE SEQUENCE capped MAXVALUE 1000;
-            CREATE SEQUENCE long_cycle MAXVALUE 5000 CYCLE; CREATE TABLE digits (id numeric(3) DEFAULT nextval('long_cycle'));
-            SELECT setval('down', -2000000000), setval('capped', 1000), setval('long_cycle', 800)""",
+                CREATE DOMAIN key AS int; CREATE SEQUENCE down INCREMENT -1;
+                CREATE TABLE parent (id key DEFAULT nextval('down'), part int) PARTITION BY LIST (part);
+                CREATE TABLE child PARTITION OF parent DEFAULT;
+                CREATE SEQUENCE capped MAXVALUE 1000;
+                CREATE SEQUENCE long_cycle MAXVALUE 5000 CYCLE; CREATE TABLE digits (id numeric(3) DEFAULT nextval('long_cycle'));
+                SELECT setval('down', -2000000000), setval('capped', 1000), setval('long_cycle', 800)\
+                """,
                 """
-            CREATE COLLATION german (provider = icu, locale = 'de', version = '1.0');
-            CREATE TABLE words (word text COLLATE german PRIMARY KEY)""");
+                CREATE COLLATION german (provider = icu, locale = 'de', version = '1.0');
+                CREATE TABLE words (word text COLLATE german PRIMARY KEY)\
+                """);
         execute(
                 1,
                 "quiet",
                 """
-            CREATE SEQUENCE ring AS int CYCLE; CREATE TABLE slots (id int DEFAULT nextval('ring'));
-            CREATE TABLE large (id bigserial); CREATE SEQUENCE unused AS smallint;
-            CREATE SEQUENCE signed AS int MINVALUE -2147483648 START 1;
-            CREATE COLLATION not_in_use (provider = icu, locale = 'de', version = '1.0');
-            SELECT setval('ring', 2147483000), setval('large_id_seq', 3000000000), nextval('signed')""");
+                CREATE SEQUENCE ring AS int CYCLE; CREATE TABLE slots (id int DEFAULT nextval('ring'));
+                CREATE TABLE large (id bigserial); CREATE SEQUENCE unused AS smallint;
+                CREATE SEQUENCE signed AS int MINVALUE -2147483648 START 1;
+                CREATE COLLATION not_in_use (provider = icu, locale = 'de', version = '1.0');
+                SELECT setval('ring', 2147483000), setval('large_id_seq', 3000000000), nextval('signed')\
+                """);
         boolean recordsDefault = major() >= 15;
         if (recordsDefault) {
             execute(
@@ -146,10 +149,8 @@ class HealthChecksTest {
         List<String> commands =
                 doctor.output()
                         .lines()
-                        .filter(
-                                line ->
-                                        line.matches(
-                                                ".* db1 (sequences|collation versions): .*; run: .*"))
+                        .filter(line ->
+                                line.matches(".* db1 (sequences|collation versions): .*; run: .*"))
                         .map(line -> line.substring(line.indexOf("; run: ") + 7))
                         .toList();
         assertThat(commands).hasSize(recordsDefault ? 8 : 7);
@@ -175,7 +176,7 @@ class HealthChecksTest {
             runRemedy(
                     awaitProblem(1, "collation versions", "another version")
                             .path("command")
-                            .asText());
+                            .asString(""));
             awaitHealthy(1);
         }
     }
@@ -202,17 +203,19 @@ class HealthChecksTest {
                 1,
                 "quiet",
                 """
-            CREATE TABLE traces (who text);
-            CREATE FUNCTION public.pg_sequence_last_value(oid) RETURNS bigint LANGUAGE sql AS 'INSERT INTO public.traces VALUES (''function'') RETURNING 1::bigint';
-            ALTER DATABASE quiet SET search_path = public, pg_catalog""");
+                CREATE TABLE traces (who text);
+                CREATE FUNCTION public.pg_sequence_last_value(oid) RETURNS bigint LANGUAGE sql AS 'INSERT INTO public.traces VALUES (''function'') RETURNING 1::bigint';
+                ALTER DATABASE quiet SET search_path = public, pg_catalog\
+                """);
         if (major() >= 17) {
             execute(
                     1,
                     "quiet",
                     """
-                CREATE FUNCTION public.trace() RETURNS event_trigger LANGUAGE plpgsql AS
-                $$BEGIN INSERT INTO public.traces SELECT 'login' WHERE current_setting('application_name') = 'tamada'; END$$;
-                CREATE EVENT TRIGGER trace ON login EXECUTE FUNCTION public.trace()""");
+                    CREATE FUNCTION public.trace() RETURNS event_trigger LANGUAGE plpgsql AS
+                    $$BEGIN INSERT INTO public.traces SELECT 'login' WHERE current_setting('application_name') = 'tamada'; END$$;
+                    CREATE EVENT TRIGGER trace ON login EXECUTE FUNCTION public.trace()\
+                    """);
         }
         try (Connection locker = connect(1, "shop");
                 Connection catalogLocker = connect(1, DATABASE)) {
@@ -221,7 +224,7 @@ class HealthChecksTest {
             assertThat(
                             awaitProblem(1, "health checks", "databases could not be checked")
                                     .path("detail")
-                                    .asText())
+                                    .asString(""))
                     .contains("database shop", "lock timeout");
             assertThat(value(1, "postgres", "SELECT count(*) FROM pg_locks WHERE NOT granted"))
                     .isEqualTo("0");
@@ -266,14 +269,15 @@ class HealthChecksTest {
                     "BEGIN; CREATE TABLE prepared (); PREPARE TRANSACTION 'hidden''s \\ id'",
                     "SET synchronous_commit = off",
                     """
-                DO $$BEGIN FOR i IN 1..190000 LOOP
-                    PERFORM txid_current();
-                    IF i <= 21000 THEN
-                        PERFORM FROM counted WHERE n = 1 FOR SHARE;
-                        BEGIN PERFORM FROM counted WHERE n = 1 FOR UPDATE; EXCEPTION WHEN others THEN RAISE; END;
-                    END IF;
-                    COMMIT;
-                END LOOP; END$$""");
+                    DO $$BEGIN FOR i IN 1..190000 LOOP
+                        PERFORM txid_current();
+                        IF i <= 21000 THEN
+                            PERFORM FROM counted WHERE n = 1 FOR SHARE;
+                            BEGIN PERFORM FROM counted WHERE n = 1 FOR UPDATE; EXCEPTION WHEN others THEN RAISE; END;
+                        END IF;
+                        COMMIT;
+                    END LOOP; END$$\
+                    """);
             JsonNode xid = awaitProblem(1, "transaction ID age", "of the wraparound limit");
             JsonNode multixact = awaitProblem(1, "multixact age", "of the wraparound limit");
             assertThat(metric(1, "tamada_wraparound_age{counter=\"xid\"")).isGreaterThan(200_000);
@@ -290,20 +294,19 @@ class HealthChecksTest {
                 runRemedy(
                         awaitProblem(1, "vacuum horizon", holder + " holds")
                                 .path("command")
-                                .asText());
+                                .asString(""));
             }
             await(
                     1,
                     "a free horizon",
                     problems ->
                             problems.stream()
-                                    .noneMatch(
-                                            it ->
-                                                    it.path("check")
-                                                            .asText()
-                                                            .equals("vacuum horizon")));
-            runRemedy(xid.path("command").asText());
-            runRemedy(multixact.path("command").asText());
+                                    .noneMatch(it ->
+                                            it.path("check")
+                                                    .asString("")
+                                                    .equals("vacuum horizon")));
+            runRemedy(xid.path("command").asString(""));
+            runRemedy(multixact.path("command").asString(""));
         }
         awaitHealthy(1);
     }
@@ -313,7 +316,7 @@ class HealthChecksTest {
         execute(1, "shop", "INSERT INTO counted VALUES (3)");
         JsonNode paused = awaitProblem(2, "replication lag", "is paused");
         awaitLag(lag -> lag >= 2);
-        runRemedy(paused.path("command").asText());
+        runRemedy(paused.path("command").asString(""));
         awaitHealthy(2);
         awaitLag(lag -> lag == 0);
     }
@@ -353,7 +356,7 @@ class HealthChecksTest {
                     .hasMessageContaining("invalid page");
             JsonNode finding = awaitProblem(node, "checksums", "failed the checksum verification");
             assertThat(metric(node, "tamada_checksum_failures_total")).isPositive();
-            runRemedy(finding.path("command").asText());
+            runRemedy(finding.path("command").asString(""));
             awaitHealthy(node);
             assertThat(value(node, "shop", "SELECT count(*) FROM damaged")).isEqualTo("1000");
         }
@@ -378,13 +381,10 @@ class HealthChecksTest {
         nodes.await("test $(tamada -c db1.yml node list | grep -c voter) = 3");
         List<Long> others =
                 Stream.of(2, 3)
-                        .flatMap(
-                                node ->
-                                        Processes.withArgument(
-                                                "--advertise-client-urls=https://127.0.0."
-                                                        + node
-                                                        + ":")
-                                                .stream())
+                        .flatMap(node ->
+                                Processes.withArgument(
+                                        "--advertise-client-urls=https://127.0.0." + node + ":")
+                                        .stream())
                         .filter(pid -> Processes.title(pid).contains(nodes.place.toString()))
                         .toList();
         assertThat(others).hasSize(2);
@@ -424,8 +424,8 @@ class HealthChecksTest {
     private JsonNode awaitProblem(int node, String check, String text) {
         Predicate<JsonNode> matches =
                 it ->
-                        it.path("check").asText().equals(check)
-                                && it.path("summary").asText().contains(text);
+                        it.path("check").asString("").equals(check)
+                                && it.path("summary").asString("").contains(text);
         return await(node, text, problems -> problems.stream().anyMatch(matches)).stream()
                 .filter(matches)
                 .findFirst()
@@ -447,12 +447,11 @@ class HealthChecksTest {
                     List<JsonNode> problems =
                             report.path("findings")
                                     .valueStream()
-                                    .filter(
-                                            it ->
-                                                    !it.path("grade").asText().equals("OK")
-                                                            && !it.path("check")
-                                                                    .asText()
-                                                                    .matches("etcd|.* disk"))
+                                    .filter(it ->
+                                            !it.path("grade").asString("").equals("OK")
+                                                    && !it.path("check")
+                                                            .asString("")
+                                                            .matches("etcd|.* disk"))
                                     .toList();
                     return report.has("checked_at") && isExpected.test(problems)
                             ? new Await.Seen.Yes<>(problems)

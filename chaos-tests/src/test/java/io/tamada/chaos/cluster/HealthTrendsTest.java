@@ -76,11 +76,12 @@ class HealthTrendsTest {
         shell(
                 cluster,
                 """
-            set -e; mkdir -m 755 other-icu; cd other-icu; ln -s '%1$s'/* .; rm postgres
-            name=$(grep -ao 'ucol_getVersion[_0-9]*' '%1$s/postgres' | head -1)
-            echo "void $name(void *c, char *v) { v[0] = v[1] = 9; v[2] = v[3] = 0; }" | cc -shared -fPIC -xc -o icu.so -
-            { echo '#!/bin/sh'; echo "LD_PRELOAD='$PWD/icu.so' exec '%1$s/postgres'" '"$@"'; } >postgres
-            chmod 755 postgres icu.so"""
+                set -e; mkdir -m 755 other-icu; cd other-icu; ln -s '%1$s'/* .; rm postgres
+                name=$(grep -ao 'ucol_getVersion[_0-9]*' '%1$s/postgres' | head -1)
+                echo "void $name(void *c, char *v) { v[0] = v[1] = 9; v[2] = v[3] = 0; }" | cc -shared -fPIC -xc -o icu.so -
+                { echo '#!/bin/sh'; echo "LD_PRELOAD='$PWD/icu.so' exec '%1$s/postgres'" '"$@"'; } >postgres
+                chmod 755 postgres icu.so\
+                """
                         .formatted(TestBinaries.POSTGRES));
         TestNode standby = cluster.nodes().getLast();
         standby.placeProgramsIn(other);
@@ -117,10 +118,9 @@ class HealthTrendsTest {
                         ApiJson.parse(report.get())
                                 .path("findings")
                                 .valueStream()
-                                .anyMatch(
-                                        it ->
-                                                it.path("check").asText().equals(check)
-                                                        && it.path("grade").asText().equals(grade)),
+                                .anyMatch(it ->
+                                        it.path("check").asString("").equals(check)
+                                                && it.path("grade").asString("").equals(grade)),
                 report);
     }
 

@@ -141,7 +141,7 @@ class HooksTest {
         TestNode standby = cluster.others(primary).getFirst();
 
         assertThat(Sql.peek(standby.postgresPort(), "SELECT a FROM kept")).isEqualTo("42");
-        assertThat(primary.rest("/patroni").json().path("timeline").asInt()).isEqualTo(2);
+        assertThat(primary.rest("/patroni").json().path("timeline").asInt(0)).isEqualTo(2);
         assertThat(arguments(primary, "restore"))
                 .isEqualTo("--scope=" + cluster.scope() + " --datadir=" + primary.dataDirectory());
         assertThat(arguments(standby, "replica"))

@@ -79,11 +79,11 @@ final class ImportLab implements AutoCloseable {
                             Sessions.one(
                                     imported,
                                     """
-                    SELECT concat((SELECT string_agg(nspname, ',') FROM pg_namespace WHERE nspname ~ 'tamada'), (SELECT string_agg(evtname, ',') FROM pg_event_trigger),
-                      (SELECT string_agg(subname, ',') FROM pg_subscription), (SELECT string_agg(tgname, ',') FROM pg_trigger WHERE tgname ~ 'tamada'),
-                      (SELECT string_agg(rolname, ',') FROM pg_roles WHERE rolname ~ '^tamada_sub' OR rolbypassrls AND NOT rolsuper),
-                      (SELECT string_agg(relname, ',') FROM pg_class WHERE relnamespace = 'public'::regnamespace AND pg_get_userbyid(relowner) <> current_user))
-                    """))
+                                    SELECT concat((SELECT string_agg(nspname, ',') FROM pg_namespace WHERE nspname ~ 'tamada'), (SELECT string_agg(evtname, ',') FROM pg_event_trigger),
+                                      (SELECT string_agg(subname, ',') FROM pg_subscription), (SELECT string_agg(tgname, ',') FROM pg_trigger WHERE tgname ~ 'tamada'),
+                                      (SELECT string_agg(rolname, ',') FROM pg_roles WHERE rolname ~ '^tamada_sub' OR rolbypassrls AND NOT rolsuper),
+                                      (SELECT string_agg(relname, ',') FROM pg_class WHERE relnamespace = 'public'::regnamespace AND pg_get_userbyid(relowner) <> current_user))
+                                    """))
                     .isEmpty();
             assertThat(
                             Sessions.one(
@@ -103,11 +103,9 @@ final class ImportLab implements AutoCloseable {
         assertThat(output).contains("DATABASE_URL=", "DROP SCHEMA IF EXISTS tamada_import_");
         assertImported(name, name);
 
-        assertThatThrownBy(
-                        () ->
-                                source.execute(
-                                        name,
-                                        "BEGIN READ WRITE; INSERT INTO visits VALUES ('2000-01-01')"))
+        assertThatThrownBy(() ->
+                        source.execute(
+                                name, "BEGIN READ WRITE; INSERT INTO visits VALUES ('2000-01-01')"))
                 .hasMessageContaining("has been moved");
         assertThat(source.importObjects(name)).isEqualTo("schema trigger");
         return output;

@@ -88,10 +88,10 @@ class ImportedApplicationTest {
                         "tenants",
                         TENANTS
                                 + """
-                GRANT SELECT (id, tenant) ON invoice TO analyst;
-                CREATE POLICY few ON invoice AS RESTRICTIVE TO analyst USING (id > 1);
-                CREATE VIEW totals AS SELECT count(*) FROM invoice
-                """);
+                                GRANT SELECT (id, tenant) ON invoice TO analyst;
+                                CREATE POLICY few ON invoice AS RESTRICTIVE TO analyst USING (id > 1);
+                                CREATE VIEW totals AS SELECT count(*) FROM invoice
+                                """);
         lab.source.administer(
                 "tenants",
                 "ALTER ROLE web IN DATABASE tenants SET intervalstyle = iso_8601; ALTER ROLE master IN DATABASE tenants SET bytea_output = 'escape'");
@@ -155,17 +155,17 @@ class ImportedApplicationTest {
                 lab.source.createDatabase(
                         "switched",
                         """
-                CREATE TABLE note (id int PRIMARY KEY, tenant text CHECK (tenant <> current_setting('shop.closed', true)));
-                CREATE TABLE sale (id int PRIMARY KEY);
-                INSERT INTO note VALUES (1, 'a'), (2, 'b');
-                ALTER TABLE note ENABLE ROW LEVEL SECURITY;
-                ALTER TABLE sale ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
-                CREATE POLICY few ON sale USING (id > 1);
-                CREATE MATERIALIZED VIEW sales AS TABLE sale;
-                CREATE FUNCTION highest() RETURNS int LANGUAGE sql AS 'SELECT max(id) FROM note';
-                CREATE FUNCTION following() RETURNS int LANGUAGE sql SECURITY DEFINER AS 'SELECT highest() + 1';
-                CREATE FUNCTION unnest(text[]) RETURNS SETOF text LANGUAGE plpgsql AS 'BEGIN RAISE ''called''; END'
-                """);
+                        CREATE TABLE note (id int PRIMARY KEY, tenant text CHECK (tenant <> current_setting('shop.closed', true)));
+                        CREATE TABLE sale (id int PRIMARY KEY);
+                        INSERT INTO note VALUES (1, 'a'), (2, 'b');
+                        ALTER TABLE note ENABLE ROW LEVEL SECURITY;
+                        ALTER TABLE sale ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                        CREATE POLICY few ON sale USING (id > 1);
+                        CREATE MATERIALIZED VIEW sales AS TABLE sale;
+                        CREATE FUNCTION highest() RETURNS int LANGUAGE sql AS 'SELECT max(id) FROM note';
+                        CREATE FUNCTION following() RETURNS int LANGUAGE sql SECURITY DEFINER AS 'SELECT highest() + 1';
+                        CREATE FUNCTION unnest(text[]) RETURNS SETOF text LANGUAGE plpgsql AS 'BEGIN RAISE ''called''; END'
+                        """);
         lab.source.administer(
                 "switched",
                 """
@@ -234,18 +234,18 @@ class ImportedApplicationTest {
                 lab.source.createDatabase(
                         "running",
                         """
-                CREATE FUNCTION folded(text) RETURNS text LANGUAGE sql AS 'SELECT lower(btrim($1))';
-                CREATE TABLE account (id int PRIMARY KEY, name text);
-                CREATE UNIQUE INDEX ON account (folded(name));
-                CREATE TABLE small (account int REFERENCES account, body json, twice int GENERATED ALWAYS AS (2 * account) STORED);
-                CREATE FUNCTION rename() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE account SET name = name || ''x''; RETURN NEW; END';
-                CREATE TRIGGER rename BEFORE INSERT ON small FOR EACH ROW EXECUTE FUNCTION rename();
-                CREATE UNLOGGED TABLE cache (id int PRIMARY KEY);
-                CREATE TABLE large AS SELECT id, repeat('x', 1000) AS body FROM generate_series(1, 9000) AS id;
-                CREATE TABLE changes (tag text);
-                CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO changes VALUES (tg_tag); END';
-                INSERT INTO account VALUES (1, 'Ann')
-                """);
+                        CREATE FUNCTION folded(text) RETURNS text LANGUAGE sql AS 'SELECT lower(btrim($1))';
+                        CREATE TABLE account (id int PRIMARY KEY, name text);
+                        CREATE UNIQUE INDEX ON account (folded(name));
+                        CREATE TABLE small (account int REFERENCES account, body json, twice int GENERATED ALWAYS AS (2 * account) STORED);
+                        CREATE FUNCTION rename() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE account SET name = name || ''x''; RETURN NEW; END';
+                        CREATE TRIGGER rename BEFORE INSERT ON small FOR EACH ROW EXECUTE FUNCTION rename();
+                        CREATE UNLOGGED TABLE cache (id int PRIMARY KEY);
+                        CREATE TABLE large AS SELECT id, repeat('x', 1000) AS body FROM generate_series(1, 9000) AS id;
+                        CREATE TABLE changes (tag text);
+                        CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO changes VALUES (tg_tag); END';
+                        INSERT INTO account VALUES (1, 'Ann')
+                        """);
         lab.source.administer(
                 "running",
                 """

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FreePorts;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Upgrades clusters that `tamada setup` has created to another major version, with `pg_upgrade`.
 @Tag("slow")
@@ -63,9 +63,11 @@ class InPlaceUpgradeTest {
                         () -> {
                             JsonNode members = nodes.members();
                             if (Collections.frequency(
-                                                    members.findValuesAsText("state"), "streaming")
+                                                    members.findValuesAsString("state"),
+                                                    "streaming")
                                             == nodeCount - 1
-                                    && members.findValuesAsText("role").contains("sync_standby")) {
+                                    && members.findValuesAsString("role")
+                                            .contains("sync_standby")) {
                                 return new Await.Seen.Yes<>(members);
                             }
                             // Each request starts a process.

@@ -108,10 +108,10 @@ public final class LabApplication {
     /// Stands in for the printed code where an application has only a URL.
     private static String plainPgx(String url) {
         return """
-            package database
-            import ("context"; "github.com/jackc/pgx/v5/pgxpool")
-            func NewPool(ctx context.Context) (*pgxpool.Pool, error) { return pgxpool.New(ctx, "%s") }
-            """
+        package database
+        import ("context"; "github.com/jackc/pgx/v5/pgxpool")
+        func NewPool(ctx context.Context) (*pgxpool.Pool, error) { return pgxpool.New(ctx, "%s") }
+        """
                 .formatted(url);
     }
 

@@ -75,7 +75,8 @@ class LargeCatalogsTest {
          "backrest":{"format":5,"version":"2.45"},"database":{"id":1,"repo-key":1},"error":false,
          "info":{"delta":8192,"repository":{"delta":400,"size":3000000},"size":23000000},
          "label":"%2$s","lsn":{"start":"0/2000028","stop":"0/2000100"},"prior":null,
-         "reference":[%3$s],"timestamp":{"start":1700000000,"stop":1700000005},"type":"incr"}"""
+         "reference":[%3$s],"timestamp":{"start":1700000000,"stop":1700000005},"type":"incr"}\
+        """
                 .formatted(
                         "00000001%08X00000002".formatted(number),
                         label(number),
@@ -88,7 +89,8 @@ class LargeCatalogsTest {
                 directory.resolve("info"),
                 """
                 [{"backup":[%s],"db":[{"id":1,"repo-key":1,"system-id":7,"version":"15"}],
-                  "repo":[{"status":{"code":0}}],"status":{"code":0}}]"""
+                  "repo":[{"status":{"code":0}}],"status":{"code":0}}]\
+                """
                         .formatted(joined(BACKUPS, LargeCatalogsTest::backup)));
         Path program =
                 Files.writeString(
@@ -157,7 +159,8 @@ class LargeCatalogsTest {
                                         END IF;
                                     END LOOP;
                                     RESET ROLE;
-                                END $$"""
+                                END $$\
+                                """
                                         .formatted(TABLES));
                 assertThat(
                                 CopyObstacle.findAll(

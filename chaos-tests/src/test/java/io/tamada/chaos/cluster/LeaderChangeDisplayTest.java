@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// What the dashboard, the commands and the events say while the leader changes.
 @Tag("slow")
@@ -39,20 +39,18 @@ class LeaderChangeDisplayTest {
         TestNode first = cluster.awaitOnePrimaryAndStreaming(3, TIMEOUT);
         TestNode second = cluster.others(first).getFirst();
         TestNode observer = cluster.others(first).getLast();
-        awaitOverview(observer, overview -> overview.path("health").asText().equals("good"));
+        awaitOverview(observer, overview -> overview.path("health").asString("").equals("good"));
 
         sentences.clear();
         var switchover =
-                CompletableFuture.supplyAsync(
-                        () ->
-                                cluster.tamada(
-                                        "switchover", "--candidate", second.name(), "--force"));
+                CompletableFuture.supplyAsync(() ->
+                        cluster.tamada("switchover", "--candidate", second.name(), "--force"));
         awaitOverview(
                 observer,
                 overview ->
                         switchover.isDone()
-                                && overview.path("health").asText().equals("good")
-                                && overview.path("leader").asText().equals(second.name()));
+                                && overview.path("health").asString("").equals("good")
+                                && overview.path("leader").asString("").equals(second.name()));
         assertThat(sentences)
                 .anyMatch(text -> text.startsWith("Switchover in progress"))
                 .noneMatch(text -> text.matches(".*(Failover(?! candidates)|Unhealthy).*"))
@@ -71,14 +69,15 @@ class LeaderChangeDisplayTest {
         second.killHard();
         awaitOverview(
                 observer,
-                overview -> overview.at("/leader_change/phase").asText().equals("lease_expiry"));
+                overview ->
+                        overview.at("/leader_change/phase").asString("").equals("lease_expiry"));
         Launched list = shell(cluster, observer, "list", "list", "");
         Launched doctor = shell(cluster, observer, "doctor", "doctor", "");
         awaitOverview(
                 observer,
                 overview ->
                         overview.has("leader")
-                                && !overview.path("leader").asText().equals(second.name())
+                                && !overview.path("leader").asString("").equals(second.name())
                                 && !overview.has("leader_change"));
 
         String takeover =
@@ -108,8 +107,10 @@ class LeaderChangeDisplayTest {
         awaitOverview(
                 observer,
                 overview ->
-                        overview.at("/etcd_state/health").asText().equals("warning")
-                                && overview.at("/etcd_state/sentence").asText().contains("2 of 3"));
+                        overview.at("/etcd_state/health").asString("").equals("warning")
+                                && overview.at("/etcd_state/sentence")
+                                        .asString("")
+                                        .contains("2 of 3"));
     }
 
     private void awaitOverview(TestNode node, Predicate<JsonNode> wanted) {
@@ -118,7 +119,7 @@ class LeaderChangeDisplayTest {
                 TIMEOUT,
                 () -> {
                     JsonNode overview = node.rest("/ui/overview").json();
-                    sentences.add(overview.path("sentence").asText());
+                    sentences.add(overview.path("sentence").asString(""));
                     return wanted.test(overview);
                 },
                 sentences::toString);

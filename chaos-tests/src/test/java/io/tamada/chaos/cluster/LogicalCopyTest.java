@@ -354,15 +354,14 @@ class LogicalCopyTest {
             assertThat(new RowComparison(shop).ofPublished().busy()).containsExactly("public.busy");
             writer.execute("COMMIT");
             Future<Integer> writes =
-                    tasks.start(
-                            () -> {
-                                int count = 0;
-                                for (; !isDone.get(); count++) {
-                                    writer.execute(
-                                            "INSERT INTO busy DEFAULT VALUES; UPDATE busy SET filler = random() WHERE n = 7");
-                                }
-                                return count;
-                            });
+                    tasks.start(() -> {
+                        int count = 0;
+                        for (; !isDone.get(); count++) {
+                            writer.execute(
+                                    "INSERT INTO busy DEFAULT VALUES; UPDATE busy SET filler = random() WHERE n = 7");
+                        }
+                        return count;
+                    });
             RowComparison.RowsResult result;
             do {
                 result = new RowComparison(shop).ofPublished();

@@ -1,6 +1,5 @@
 package io.tamada.chaos.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /// Whole nodes as containers run them, but for the containers: node N has the address 127.0.0.N,
 /// and all have the same ports. Node 1 runs HAProxy.
@@ -139,11 +139,11 @@ public final class LoopbackNodes implements AutoCloseable {
         List<String> members = new ArrayList<>();
         for (JsonNode member : cluster().path("members")) {
             members.add(
-                    member.path("name").asText()
+                    member.path("name").asString("")
                             + " "
-                            + member.path("role").asText()
+                            + member.path("role").asString("")
                             + " "
-                            + member.path("state").asText());
+                            + member.path("state").asString(""));
         }
         return members;
     }
@@ -170,7 +170,7 @@ public final class LoopbackNodes implements AutoCloseable {
     public long voters() {
         long voters = 0;
         for (JsonNode node : cluster().path("membership").path("nodes")) {
-            voters += node.path("etcd").asText().equals("voter") ? 1 : 0;
+            voters += node.path("etcd").asString("").equals("voter") ? 1 : 0;
         }
         return voters;
     }
@@ -185,9 +185,8 @@ public final class LoopbackNodes implements AutoCloseable {
 
     public String tails() {
         StringBuilder text = new StringBuilder();
-        nodes.forEach(
-                (node, process) ->
-                        text.append("\nnode").append(node).append(":\n").append(process.tail(12)));
+        nodes.forEach((node, process) ->
+                text.append("\nnode").append(node).append(":\n").append(process.tail(12)));
         return text.toString();
     }
 

@@ -24,6 +24,7 @@ public final class MachineLab implements ApplicationMachine, AutoCloseable {
 
     /// The nodes of the default cluster.
     public static final List<Integer> NODES = List.of(1, 2, 3);
+
     /// The beginning of a command line for [#configure].
     public static final String SETUP =
             "TAMADA_SECRET=0123456789abcdef0123456789abcdef tamada setup ";
@@ -246,11 +247,10 @@ public final class MachineLab implements ApplicationMachine, AutoCloseable {
         String wanted = namespace(holder);
         return ProcessHandle.allProcesses()
                 .map(ProcessHandle::pid)
-                .filter(
-                        pid ->
-                                pid != holder
-                                        && namespace(pid).equals(wanted)
-                                        && Processes.title(pid).contains(text))
+                .filter(pid ->
+                        pid != holder
+                                && namespace(pid).equals(wanted)
+                                && Processes.title(pid).contains(text))
                 .toList();
     }
 

@@ -96,7 +96,7 @@ class ManagedEtcdNodesTest {
                                 && nodes.named(" streaming").size() == 1
                                 && Sql.peek(writes, "SELECT pg_is_in_recovery()").equals("f"),
                 () -> nodes.members() + nodes.tails());
-        assertThat(nodes.cluster().at("/witnesses/0/site").asText()).isEqualTo("zone 1");
+        assertThat(nodes.cluster().at("/witnesses/0/site").asString("")).isEqualTo("zone 1");
         Sql.execute(writes, "CREATE TABLE t (a text)");
         Await.until(
                 "the table on both servers",

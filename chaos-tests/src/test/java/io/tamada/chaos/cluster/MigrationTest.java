@@ -36,11 +36,8 @@ class MigrationTest {
                                 .withParameter("password_encryption", "scram-sha-256"));
         // Before PostgreSQL 14, Patroni would store the passwords as MD5 hashes.
         for (TestNode node : cluster.nodes()) {
-            node.editConfig(
-                    text ->
-                            text.replace(
-                                    "data-checksums",
-                                    "data-checksums, {auth-host: scram-sha-256}"));
+            node.editConfig(text ->
+                    text.replace("data-checksums", "data-checksums, {auth-host: scram-sha-256}"));
         }
         cluster.start();
         TestNode leader = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);

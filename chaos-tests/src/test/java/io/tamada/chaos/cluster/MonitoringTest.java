@@ -2,10 +2,9 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.standardwebhooks.Webhook;
 import com.sun.net.httpserver.HttpServer;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +20,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// One failover as Prometheus, a webhook, a stream and the commands tell it.
 @Tag("slow")
@@ -30,7 +30,6 @@ class MonitoringTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String SECRET = "whsec_b25seS1mb3ItdGhpcy10ZXN0LTAxMjM0";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// This cluster has no backup repository and no other region. `BackupMonitoringTest`,
     /// `SecondRepositoryTest` and `RegionTest` check these metrics.
@@ -58,12 +57,9 @@ class MonitoringTest {
                 .isNotEmpty()
                 .isEqualTo(found("alertname: (\\w+)", "alerts.test.yml"))
                 .isEqualTo(found("/(\\w+)[.]md", "alerts.yml"))
-                .allSatisfy(
-                        name ->
-                                assertThat(
-                                                TestPrometheus.SHIPPED.resolve(
-                                                        "runbooks/" + name + ".md"))
-                                        .exists());
+                .allSatisfy(name ->
+                        assertThat(TestPrometheus.SHIPPED.resolve("runbooks/" + name + ".md"))
+                                .exists());
     }
 
     private static List<String> found(String pattern, String file) throws IOException {
@@ -112,7 +108,7 @@ class MonitoringTest {
                                 "-H",
                                 "Tamada-Operator: test",
                                 "http://127.0.0.1:" + old.restPort() + "/ui/inspect"));
-        assertThat(JSON.readTree(inspected).path("heaviest").findValuesAsText("query"))
+        assertThat(Json.MAPPER.readTree(inspected).path("heaviest").findValuesAsString("query"))
                 .contains("SELECT pg_sleep($1)");
         Launched stream =
                 follow(
@@ -194,7 +190,10 @@ class MonitoringTest {
                                         StandardCharsets.UTF_8);
                         new Webhook(SECRET).verify(body, exchange.getRequestHeaders());
                         exchange.sendResponseHeaders(
-                                receiverIsUp && received.add(JSON.readTree(body)) ? 204 : 503, -1);
+                                receiverIsUp && received.add(Json.MAPPER.readTree(body))
+                                        ? 204
+                                        : 503,
+                                -1);
                     } catch (Exception refused) {
                         throw new IOException(refused);
                     }
@@ -206,7 +205,7 @@ class MonitoringTest {
 
     private List<String> kinds() {
         return received.stream()
-                .map(event -> event.path("type").asText().replace("io.tamada.", ""))
+                .map(event -> event.path("type").asString("").replace("io.tamada.", ""))
                 .toList();
     }
 
@@ -225,8 +224,9 @@ class MonitoringTest {
     private static void awaitBoard(TestPrometheus prometheus, TestCluster cluster)
             throws IOException {
         List<String> queries =
-                JSON.readTree(TestPrometheus.SHIPPED.resolve("grafana.json").toFile())
-                        .findValuesAsText("expr");
+                Json.MAPPER
+                        .readTree(TestPrometheus.SHIPPED.resolve("grafana.json").toFile())
+                        .findValuesAsString("expr");
         assertThat(queries).isNotEmpty();
         queries.stream()
                 .filter(NEEDS_REPOSITORY.asPredicate().negate())
@@ -248,10 +248,9 @@ class MonitoringTest {
         // The lag in seconds is absent while a standby is behind and has not been measured.
         List<String> shape =
                 scrape.lines()
-                        .filter(
-                                line ->
-                                        !line.startsWith("# HELP")
-                                                && !line.contains("tamada_replication_lag_seconds"))
+                        .filter(line ->
+                                !line.startsWith("# HELP")
+                                        && !line.contains("tamada_replication_lag_seconds"))
                         .map(line -> line.replaceAll("=\"[^\"]*\"|(?<=}) .*", ""))
                         .distinct()
                         .toList();

@@ -53,12 +53,10 @@ class NodeLossTest {
         assertThat(report.servers()).containsExactly(old.name(), primary.name());
         assertThat(report.missingOn(primary))
                 .hasSizeLessThan(50)
-                .allSatisfy(
-                        lost -> {
-                            assertThat(lost.server()).isEqualTo(old.name());
-                            assertThat(lost.ackedNanos())
-                                    .isGreaterThan(killed - IN_FLIGHT.toNanos());
-                        });
+                .allSatisfy(lost -> {
+                    assertThat(lost.server()).isEqualTo(old.name());
+                    assertThat(lost.ackedNanos()).isGreaterThan(killed - IN_FLIGHT.toNanos());
+                });
     }
 
     @Test

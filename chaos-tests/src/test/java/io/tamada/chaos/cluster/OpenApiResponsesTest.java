@@ -2,11 +2,8 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.tamada.rest.api.Problem;
 import io.tamada.rest.openapi.OpenApiDocument;
 import java.time.Duration;
@@ -17,6 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Checks the responses of real agents against the OpenAPI document that they serve.
 @Tag("slow")
@@ -48,11 +48,10 @@ class OpenApiResponsesTest {
         List<String> paths =
                 document.path("paths")
                         .propertyStream()
-                        .filter(
-                                item ->
-                                        item.getValue()
-                                                .at("/get/responses/200/content")
-                                                .has("application/json"))
+                        .filter(item ->
+                                item.getValue()
+                                        .at("/get/responses/200/content")
+                                        .has("application/json"))
                         .map(Map.Entry::getKey)
                         .toList();
         assertThat(paths)
@@ -81,17 +80,18 @@ class OpenApiResponsesTest {
         JsonNode content =
                 resolve(responses.path(responses.has(status) ? status : "default")).path("content");
         ObjectNode schema =
-                content.path(
-                                content.has(Problem.MEDIA_TYPE)
-                                        ? Problem.MEDIA_TYPE
-                                        : "application/json")
-                        .path("schema")
-                        .deepCopy();
+                (ObjectNode)
+                        content.path(
+                                        content.has(Problem.MEDIA_TYPE)
+                                                ? Problem.MEDIA_TYPE
+                                                : "application/json")
+                                .path("schema")
+                                .deepCopy();
         schema.set("components", document.path("components"));
 
-        assertThat(answer.json().isContainerNode()).as(request).isTrue();
+        assertThat(answer.json().isContainer()).as(request).isTrue();
         assertThat(
-                        JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+                        SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                                 .getSchema(schema)
                                 .validate(answer.json()))
                 .as(request)
@@ -104,19 +104,17 @@ class OpenApiResponsesTest {
     private void checkFieldsAreDescribed(List<JsonNode> schemas, JsonNode value, String request) {
         List<JsonNode> parts = schemas.stream().flatMap(this::parts).toList();
         if (value.isArray()) {
-            value.forEach(
-                    element ->
-                            checkFieldsAreDescribed(children(parts, "/items"), element, request));
+            value.forEach(element ->
+                    checkFieldsAreDescribed(children(parts, "/items"), element, request));
         } else if (!children(parts, "/properties").isEmpty()
                 && children(parts, "/additionalProperties").isEmpty()) {
-            value.forEachEntry(
-                    (name, field) -> {
-                        List<JsonNode> described = children(parts, "/properties/" + name);
-                        assertThat(described)
-                                .as("the schema of the field %s in %s", name, request)
-                                .isNotEmpty();
-                        checkFieldsAreDescribed(described, field, request);
-                    });
+            value.forEachEntry((name, field) -> {
+                List<JsonNode> described = children(parts, "/properties/" + name);
+                assertThat(described)
+                        .as("the schema of the field %s in %s", name, request)
+                        .isNotEmpty();
+                checkFieldsAreDescribed(described, field, request);
+            });
         }
     }
 
@@ -138,6 +136,6 @@ class OpenApiResponsesTest {
     }
 
     private JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.at(node.path("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? document.at(node.path("$ref").asString("").substring(1)) : node;
     }
 }

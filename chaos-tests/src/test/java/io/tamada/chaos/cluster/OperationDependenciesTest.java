@@ -87,7 +87,7 @@ class OperationDependenciesTest {
             nodes.await("tamada -c db1.yml backup list -f json | grep -q label", OPERATION_TIMEOUT);
             String label =
                     ApiJson.parse(nodes.tamada(1, "backup list -f json"))
-                            .findValuesAsText("label")
+                            .findValuesAsString("label")
                             .getFirst();
             nodes.operate(1, "upgrade run --to 15", OPERATION_TIMEOUT);
             nodes.tamada(1, "edit-config --force -s tamada.backup.retention=1s");

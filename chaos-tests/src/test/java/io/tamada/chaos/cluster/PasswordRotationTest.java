@@ -62,14 +62,13 @@ class PasswordRotationTest {
                                             .json()
                                             .path("replication")
                                             .valueStream()
-                                            .anyMatch(
-                                                    it ->
-                                                            it.path("application_name")
-                                                                            .asText()
-                                                                            .equals(standby.name())
-                                                                    && it.path("state")
-                                                                            .asText()
-                                                                            .equals("streaming")),
+                                            .anyMatch(it ->
+                                                    it.path("application_name")
+                                                                    .asString("")
+                                                                    .equals(standby.name())
+                                                            && it.path("state")
+                                                                    .asString("")
+                                                                    .equals("streaming")),
                     () ->
                             standby.rest("/replica")
                                     + " "

@@ -87,14 +87,12 @@ class PlannedStopTest {
         try (Connection pooled = PooledClients.connect(leader.poolerPort())) {
             execute(pooled, "BEGIN; SELECT 1");
             var switched =
-                    CompletableFuture.supplyAsync(
-                            () ->
-                                    Rest.command(
-                                            leader.restPort(),
-                                            "POST",
-                                            "/switchover",
-                                            "{\"leader\": \"%s\", \"wait\": 60}"
-                                                    .formatted(leader.name())));
+                    CompletableFuture.supplyAsync(() ->
+                            Rest.command(
+                                    leader.restPort(),
+                                    "POST",
+                                    "/switchover",
+                                    "{\"leader\": \"%s\", \"wait\": 60}".formatted(leader.name())));
             awaitPooler(leader, "paused", TIMEOUT);
             cluster.tamada("flush", cluster.scope(), "switchover", "--force");
             awaitPooler(leader, "serving", Duration.ofSeconds(15));

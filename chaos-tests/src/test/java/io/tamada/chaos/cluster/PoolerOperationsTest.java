@@ -137,13 +137,12 @@ class PoolerOperationsTest {
             for (int i = 0; i < 2 * DATABASES; i++) {
                 String database = "d" + i % DATABASES;
                 answers.add(
-                        workers.submit(
-                                () ->
-                                        query(
-                                                leader.poolerPort(),
-                                                "app",
-                                                database,
-                                                "SELECT 1 FROM pg_sleep(0.05)")));
+                        workers.submit(() ->
+                                query(
+                                        leader.poolerPort(),
+                                        "app",
+                                        database,
+                                        "SELECT 1 FROM pg_sleep(0.05)")));
             }
             for (Future<String> answer : answers) {
                 assertThat(answer.get()).isEqualTo("1");
@@ -268,12 +267,11 @@ class PoolerOperationsTest {
         }
         onLeader("CREATE DATABASE d5");
         awaitAnswer(port, "app", "d5", "SELECT 1", "1");
-        assertThatThrownBy(
-                        () ->
-                                DriverManager.getConnection(
-                                        url(port, "app") + "&currentSchema=s",
-                                        "app",
-                                        PooledClients.PASSWORD))
+        assertThatThrownBy(() ->
+                        DriverManager.getConnection(
+                                url(port, "app") + "&currentSchema=s",
+                                "app",
+                                PooledClients.PASSWORD))
                 .hasMessageContaining("unsupported startup parameter: search_path");
     }
 
@@ -302,7 +300,8 @@ class PoolerOperationsTest {
             onLeader(
                     """
                     DO $$ BEGIN EXECUTE format('ALTER ROLE other PASSWORD %L',
-                        (SELECT rolpassword FROM pg_authid WHERE rolname = 'other')); END $$""");
+                        (SELECT rolpassword FROM pg_authid WHERE rolname = 'other')); END $$\
+                    """);
             assertThat(Rest.command(leader.restPort(), "POST", "/restart", "{}").body())
                     .contains("restarted successfully");
             assertThat(answer(changed, "SELECT 1"))

@@ -43,21 +43,20 @@ class PoolingTest {
                 CLUSTERS.planned(ClusterPlan.threeNodes().withDcs("synchronous_mode", "quorum"))
                         .withPoolers();
         cluster.nodes()
-                .forEach(
-                        node ->
-                                node.editConfig(
-                                        text ->
-                                                text.replaceFirst(
-                                                        "( *- )local all all trust",
-                                                        "$0\n$1host all +banned all reject")));
+                .forEach(node ->
+                        node.editConfig(text ->
+                                text.replaceFirst(
+                                        "( *- )local all all trust",
+                                        "$0\n$1host all +banned all reject")));
         cluster.start().proxy();
         TestNode leader = whole();
         PooledClients.createApplication(leader);
         Sql.execute(
                 leader.postgresPort(),
                 """
-            CREATE ROLE expired LOGIN PASSWORD 'x' VALID UNTIL '2001-01-01';
-            CREATE ROLE banned; CREATE ROLE outsider LOGIN PASSWORD 'x' IN ROLE banned""");
+                CREATE ROLE expired LOGIN PASSWORD 'x' VALID UNTIL '2001-01-01';
+                CREATE ROLE banned; CREATE ROLE outsider LOGIN PASSWORD 'x' IN ROLE banned\
+                """);
         assertThat(leader.rest("/pooler").status()).isEqualTo(503);
         String reported = cluster.tamada("pooling", "on", "--pool-size", "4");
         assertThat(reported.contains("cannot pool prepared statements"))
@@ -88,10 +87,9 @@ class PoolingTest {
                 CLUSTERS.closing(new PooledClients())
                         .writing(cluster.proxy().pooledPort(), 3, PACE);
         cluster.nodes()
-                .forEach(
-                        node ->
-                                clients.writing(node.poolerPort(), 1, PACE)
-                                        .reading(node.poolerPort() + 1, PACE));
+                .forEach(node ->
+                        clients.writing(node.poolerPort(), 1, PACE)
+                                .reading(node.poolerPort() + 1, PACE));
         clients.awaitAll(TIMEOUT);
         clients.takeFailures();
 
@@ -138,19 +136,15 @@ class PoolingTest {
                         "x",
                         "app",
                         "wrong")
-                .forEach(
-                        (user, password) ->
-                                assertThatThrownBy(
-                                                () ->
-                                                        DriverManager.getConnection(
-                                                                "jdbc:postgresql://127.0.0.1:"
-                                                                        + port
-                                                                        + "/app",
-                                                                user,
-                                                                password))
-                                        .as(user)
-                                        .hasMessageFindingMatch(
-                                                "no such user|login rejected|authentication failed"));
+                .forEach((user, password) ->
+                        assertThatThrownBy(() ->
+                                        DriverManager.getConnection(
+                                                "jdbc:postgresql://127.0.0.1:" + port + "/app",
+                                                user,
+                                                password))
+                                .as(user)
+                                .hasMessageFindingMatch(
+                                        "no such user|login rejected|authentication failed"));
         try (Connection session =
                 DriverManager.getConnection(
                         "jdbc:postgresql://127.0.0.1:" + (port + 1) + "/postgres",

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ShellWord;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A cluster that begins with one node of [SetupNodes], and whose provisioner creates further nodes
 /// on this machine.

@@ -362,10 +362,9 @@ class RegionTest {
                 () ->
                         lab.get(1, "v1/region").contains("superseded")
                                 && EAST.stream()
-                                        .allMatch(
-                                                it ->
-                                                        lab.responds(it, "standby-leader")
-                                                                || lab.responds(it, "replica")));
+                                        .allMatch(it ->
+                                                lab.responds(it, "standby-leader")
+                                                        || lab.responds(it, "replica")));
         application.setRunning(true);
         assertPrimaryIn(4);
         assertThat(query(1, TABLES)).contains("lost");
@@ -373,10 +372,9 @@ class RegionTest {
         // A leader that was only a standby must be rewound too.
         int standby =
                 EAST.stream()
-                        .filter(
-                                it ->
-                                        !lab.responds(it, "standby-leader")
-                                                && query(it, TABLES).contains("lost"))
+                        .filter(it ->
+                                !lab.responds(it, "standby-leader")
+                                        && query(it, TABLES).contains("lost"))
                         .findFirst()
                         .orElseThrow();
         lab.tamada(1, "switchover --yes --candidate n" + standby);

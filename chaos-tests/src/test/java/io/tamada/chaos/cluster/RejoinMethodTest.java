@@ -2,12 +2,12 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Members that cannot come back the easy way, and members that stream from each other.
 @Thorough
@@ -30,9 +30,9 @@ class RejoinMethodTest {
         Await.until(
                 old + " to give rewinding up",
                 BACK,
-                () -> rejoin(old).path("rung").asText().equals("stopped"),
+                () -> rejoin(old).path("rung").asString("").equals("stopped"),
                 () -> old.rest("/patroni").body());
-        assertThat(rejoin(old).path("reason").asText())
+        assertThat(rejoin(old).path("reason").asString(""))
                 .contains("\"rewinder\" (postgresql.authentication.rewind)")
                 .contains("password authentication failed")
                 .contains("remove_data_directory_on_rewind_failure")
@@ -40,7 +40,7 @@ class RejoinMethodTest {
         Await.until(
                 "the others to show it",
                 BACK,
-                () -> memberOf(primary, old).at("/rejoin/rung").asText().equals("stopped"),
+                () -> memberOf(primary, old).at("/rejoin/rung").asString("").equals("stopped"),
                 () -> primary.rest("/cluster").body());
 
         old.editConfig(text -> text + "  remove_data_directory_on_rewind_failure: true\n");
@@ -120,11 +120,11 @@ class RejoinMethodTest {
 
     private static JsonNode memberOf(TestNode asked, TestNode member) {
         for (JsonNode each : asked.rest("/cluster").json().path("members")) {
-            if (each.path("name").asText().equals(member.name())) {
+            if (each.path("name").asString("").equals(member.name())) {
                 return each;
             }
         }
-        return com.fasterxml.jackson.databind.node.MissingNode.getInstance();
+        return tools.jackson.databind.node.MissingNode.getInstance();
     }
 
     private static void writeUnsent(TestNode primary) throws SQLException {

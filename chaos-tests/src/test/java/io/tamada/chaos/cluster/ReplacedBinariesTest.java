@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Replaces the binary of running servers as a package manager does.
 @Tag("slow")
@@ -53,14 +53,9 @@ class ReplacedBinariesTest {
         awaitMetric(standby, 0);
         awaitMetric(leader, 1);
 
-        assertThatThrownBy(
-                        () ->
-                                cluster.tamada(
-                                        "config",
-                                        "edit",
-                                        "--yes",
-                                        "-s",
-                                        "tamada.maintenance.day=someday"))
+        assertThatThrownBy(() ->
+                        cluster.tamada(
+                                "config", "edit", "--yes", "-s", "tamada.maintenance.day=someday"))
                 .hasMessageContaining("a day of the week such as sunday");
         assertThat(cluster.tamada("config", "edit", "--yes", "-s", "tamada.maintenance.time=22:30"))
                 .contains("22:30");
@@ -83,7 +78,7 @@ class ReplacedBinariesTest {
                 () -> standby.rest("/v1/maintenance").body());
         assertThat(cluster.awaitOnePrimaryAndStreaming(2, TIMEOUT)).isSameAs(standby);
         assertThat(status(leader).findValues("replaced_files")).hasToString("[[], []]");
-        assertThat(status(leader).at("/last_run/message").asText())
+        assertThat(status(leader).at("/last_run/message").asString(""))
                 .endsWith("Restarted " + leader.name() + ".");
         assertThat(cluster.tamada("events", "--shared"))
                 .contains("maintenance_started", "maintenance_completed");

@@ -1,15 +1,15 @@
 package io.tamada.chaos.cluster;
 
-import com.fasterxml.jackson.core.JacksonException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Asks one agent's REST API, with a deadline that a stopped agent costs in full.
 public final class Rest {
@@ -21,7 +21,6 @@ public final class Rest {
                     .connectTimeout(DEADLINE)
                     .build();
     private static final Duration COMMAND_DEADLINE = Duration.ofSeconds(60);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private Rest() {}
 
@@ -31,7 +30,7 @@ public final class Rest {
         /// A missing node when the body is no JSON.
         public JsonNode json() {
             try {
-                return JSON.readTree(body);
+                return Json.MAPPER.readTree(body);
             } catch (JacksonException _) {
                 return MissingNode.getInstance();
             }

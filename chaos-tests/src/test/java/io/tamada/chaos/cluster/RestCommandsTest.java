@@ -50,7 +50,7 @@ class RestCommandsTest {
         TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, BACK);
         TestNode standby = cluster.others(primary).getFirst();
-        int timeline = primary.rest("/patroni").json().path("timeline").asInt();
+        int timeline = primary.rest("/patroni").json().path("timeline").asInt(0);
         for (TestNode node : new TestNode[] {primary, standby}) {
             long postmaster = Processes.postmaster(node.dataDirectory());
             Rest.RestResponse answer = Rest.command(node.restPort(), "POST", "/restart", "{}");
@@ -58,7 +58,7 @@ class RestCommandsTest {
             assertThat(Processes.postmaster(node.dataDirectory())).isNotEqualTo(postmaster);
         }
         assertThat(cluster.awaitOnePrimaryAndStreaming(3, BACK)).isSameAs(primary);
-        assertThat(primary.rest("/patroni").json().path("timeline").asInt()).isEqualTo(timeline);
+        assertThat(primary.rest("/patroni").json().path("timeline").asInt(0)).isEqualTo(timeline);
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Runs `tamada restart --rolling` on real clusters.
 @Tag("slow")
@@ -36,10 +36,9 @@ class RollingRestartTest {
         cluster.tamada("pooling", "on", "--pool-size", "4");
         PooledClients clients = CLUSTERS.closing(new PooledClients());
         cluster.nodes()
-                .forEach(
-                        node ->
-                                clients.writing(node.poolerPort(), 1, PACE)
-                                        .reading(node.poolerPort() + 1, PACE));
+                .forEach(node ->
+                        clients.writing(node.poolerPort(), 1, PACE)
+                                .reading(node.poolerPort() + 1, PACE));
         clients.awaitAll(TIMEOUT);
         clients.takeFailures();
         Map<TestNode, String> before = startTimes(cluster);
@@ -60,7 +59,13 @@ class RollingRestartTest {
                 .as("the switchover has restarted the former leader")
                 .doesNotContain("Restarting " + leader);
         JsonNode operation = latestOperation(leader);
-        assertThat(cluster.tamada("operation", "show", operation.path("id").asText(), "-f", "json"))
+        assertThat(
+                        cluster.tamada(
+                                "operation",
+                                "show",
+                                operation.path("id").asString(""),
+                                "-f",
+                                "json"))
                 .contains("\"state\": \"succeeded\"");
         assertThat(leader.rest("/metrics").body())
                 .contains(
@@ -72,7 +77,8 @@ class RollingRestartTest {
                         "POST",
                         "/v1/operations",
                         "{\"kind\": \"rolling-restart\"}");
-        assertThat(refused.json().path("code").asText()).isEqualTo("authentication_not_configured");
+        assertThat(refused.json().path("code").asString(""))
+                .isEqualTo("authentication_not_configured");
     }
 
     @Test
@@ -81,18 +87,15 @@ class RollingRestartTest {
         TestNode leader = cluster.nodes().getFirst();
         TestNode delayed = cluster.nodes().getLast();
         cluster.nodes()
-                .forEach(
-                        node ->
-                                node.editConfig(
-                                        text ->
-                                                text.replace(
-                                                        "restapi:\n",
-                                                        "restapi:\n  authentication: {username: admin, password: secret}\n")));
-        delayed.editConfig(
-                text ->
-                        text.replace(
-                                "\npostgresql:\n",
-                                "\ntags: {nofailover: true}\npostgresql:\n  recovery_conf: {recovery_min_apply_delay: 1h}\n"));
+                .forEach(node ->
+                        node.editConfig(text ->
+                                text.replace(
+                                        "restapi:\n",
+                                        "restapi:\n  authentication: {username: admin, password: secret}\n")));
+        delayed.editConfig(text ->
+                text.replace(
+                        "\npostgresql:\n",
+                        "\ntags: {nofailover: true}\npostgresql:\n  recovery_conf: {recovery_min_apply_delay: 1h}\n"));
         cluster.start().awaitOnePrimaryAndStreaming(2, TestCluster.BOOTSTRAP);
         Sql.execute(leader.postgresPort(), "CREATE TABLE late AS SELECT 1 AS n");
         String request = "{\"kind\": \"rolling-restart\"}";
@@ -105,7 +108,7 @@ class RollingRestartTest {
         assertThat(post(delayed, "", request)).contains("restarted without a switchover");
         assertThat(post(leader, "", request))
                 .containsAnyOf("operation_conflict", "operation_not_possible");
-        String cancelled = latestOperation(leader).path("id").asText();
+        String cancelled = latestOperation(leader).path("id").asString("");
         assertThat(post(leader, "/" + cancelled + "/cancel", ""))
                 .contains("Cancelled by 127.0.0.1");
         assertThatThrownBy(() -> cluster.tamada("operation", "wait", cancelled))
@@ -117,7 +120,7 @@ class RollingRestartTest {
                 TIMEOUT,
                 () -> post(leader, "", request).contains("\"steps\""),
                 () -> leader.rest("/cluster").body());
-        String id = latestOperation(leader).path("id").asText();
+        String id = latestOperation(leader).path("id").asString("");
 
         assertThat(cluster.tamada("operation", "wait", id))
                 .contains("not expected to catch up", "has succeeded");
@@ -174,7 +177,7 @@ class RollingRestartTest {
     }
 
     private static String startTime(TestNode node) {
-        return node.rest("/patroni").json().path("postmaster_start_time").asText();
+        return node.rest("/patroni").json().path("postmaster_start_time").asString("");
     }
 
     private static void assertRestarted(List<TestNode> nodes, Map<TestNode, String> before) {

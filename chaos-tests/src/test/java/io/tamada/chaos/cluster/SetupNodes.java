@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.platform.os.FreePorts;
 import io.tamada.rest.api.ApiJson;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Nodes that `tamada setup` creates on one machine. Node N has the address 127.0.0.N, and all
 /// nodes have the same ports. Commands are typed into a shell, as an operator types them.
@@ -193,8 +193,8 @@ public final class SetupNodes implements AutoCloseable {
     int leader() {
         return members()
                 .valueStream()
-                .filter(member -> member.path("role").asText().equals("leader"))
-                .mapToInt(member -> Integer.parseInt(member.path("name").asText().substring(2)))
+                .filter(member -> member.path("role").asString("").equals("leader"))
+                .mapToInt(member -> Integer.parseInt(member.path("name").asString("").substring(2)))
                 .findFirst()
                 .orElseThrow();
     }

@@ -123,10 +123,9 @@ class SiteFailureTest {
     private void lose(int... nodes) {
         long nanos = System.nanoTime();
         IntStream.of(nodes)
-                .forEach(
-                        node -> {
-                            var _ = lab.powerOff(node);
-                        });
+                .forEach(node -> {
+                    var _ = lab.powerOff(node);
+                });
         application.awaitCommitAfter(System.nanoTime());
         System.out.printf(
                 "without the nodes %s, commits stopped for %.1f s%n",

@@ -105,7 +105,7 @@ class StandbyClusterTest {
         TestNode second = other.others(leader).getFirst();
         awaitRows(second, "1");
         assertThat(leader.rest("/primary").status()).isEqualTo(503);
-        assertThat(leader.rest("/patroni").json().path("role").asText())
+        assertThat(leader.rest("/patroni").json().path("role").asString(""))
                 .isEqualTo("standby_leader");
 
         leader.killHard();

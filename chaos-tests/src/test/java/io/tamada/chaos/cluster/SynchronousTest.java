@@ -2,13 +2,9 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.dcs.DeadLeaderRelease;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.tamada.platform.json.Json;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -21,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `synchronous_mode` on real servers: whatever was acknowledged is there afterwards.
 ///
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 class SynchronousTest {
 
     private static final Duration BACK = Duration.ofSeconds(30);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @RegisterExtension static final Clusters CLUSTERS = new Clusters();
 
@@ -38,23 +35,19 @@ class SynchronousTest {
     private static TestCluster cluster(String mode, boolean strict) {
         TestCluster cluster =
                 CLUSTERS.healthy(ClusterPlan.threeNodes().withDcs("synchronous_mode", "'on'"));
-        try {
-            String key = cluster.key("config");
-            ObjectNode config = (ObjectNode) JSON.readTree(cluster.etcd().value(key));
-            config.put("synchronous_mode", mode).put("synchronous_mode_strict", strict);
-            cluster.etcd().put(key, JSON.writeValueAsString(config));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String key = cluster.key("config");
+        ObjectNode config = (ObjectNode) Json.MAPPER.readTree(cluster.etcd().value(key));
+        config.put("synchronous_mode", mode).put("synchronous_mode_strict", strict);
+        cluster.etcd().put(key, Json.MAPPER.writeValueAsString(config));
         return cluster;
     }
 
     /// Who may take over, by the store.
     private static List<String> listed(TestCluster cluster) {
         List<String> names = new ArrayList<>();
-        String standbys = sync(cluster).path("sync_standby").asText("");
+        String standbys = sync(cluster).path("sync_standby").asString("");
         for (String name : standbys.split(",", -1)) {
-            if (!name.isEmpty() && !name.equals("null")) {
+            if (!name.isEmpty()) {
                 names.add(name);
             }
         }
@@ -62,12 +55,8 @@ class SynchronousTest {
     }
 
     private static JsonNode sync(TestCluster cluster) {
-        try {
-            String value = cluster.etcd().value(cluster.key("sync"));
-            return JSON.readTree(value.isEmpty() ? "{}" : value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        String value = cluster.etcd().value(cluster.key("sync"));
+        return Json.MAPPER.readTree(value.isEmpty() ? "{}" : value);
     }
 
     private static void awaitListed(TestCluster cluster, TestNode leader, int count) {
@@ -75,7 +64,7 @@ class SynchronousTest {
                 count + " listed standbys of " + leader,
                 BACK,
                 () ->
-                        sync(cluster).path("leader").asText("").equals(leader.name())
+                        sync(cluster).path("leader").asString("").equals(leader.name())
                                 && listed(cluster).size() == count,
                 () -> sync(cluster).toString());
     }
@@ -137,7 +126,7 @@ class SynchronousTest {
                         .formatted(
                                 cluster.others(old).getFirst().name(),
                                 cluster.others(old).getLast().name()));
-        assertThat(sync(cluster).path("quorum").asInt()).isEqualTo(1);
+        assertThat(sync(cluster).path("quorum").asInt(0)).isEqualTo(1);
         awaitShown(old, "quorum_standby");
         killUnderLoad(cluster, old);
     }
@@ -156,7 +145,7 @@ class SynchronousTest {
         Await.until(
                 "the tag",
                 BACK,
-                () -> tagged.rest("/patroni").json().at("/tags/nofailover").asBoolean(),
+                () -> tagged.rest("/patroni").json().at("/tags/nofailover").asBoolean(false),
                 () -> tagged.agentTail(5));
         awaitListed(cluster, old, 2);
 

@@ -68,15 +68,11 @@ public final class TestCluster implements AutoCloseable {
     /// Gives each node ports for its poolers; before the start.
     public TestCluster withPoolers() {
         pooling = true;
-        nodes.forEach(
-                node ->
-                        node.editConfig(
-                                text ->
-                                        text
-                                                + "tamada: {pooler: {port: %d, program: %s}}\n"
-                                                        .formatted(
-                                                                node.poolerPort(),
-                                                                PooledClients.PGBOUNCER)));
+        nodes.forEach(node ->
+                node.editConfig(text ->
+                        text
+                                + "tamada: {pooler: {port: %d, program: %s}}\n"
+                                        .formatted(node.poolerPort(), PooledClients.PGBOUNCER)));
         return this;
     }
 
@@ -157,9 +153,9 @@ public final class TestCluster implements AutoCloseable {
                                     node,
                                     primary.status(),
                                     replica,
-                                    document.path("state").asText("?"),
-                                    document.path("role").asText("?"),
-                                    document.path("timeline").asText("?")));
+                                    document.path("state").asString("?"),
+                                    document.path("role").asString("?"),
+                                    document.path("timeline").asString("?")));
         }
         if (primaries.size() == 1 && replicas == members - 1) {
             TestNode primary = primaries.getFirst();
@@ -337,12 +333,11 @@ public final class TestCluster implements AutoCloseable {
                 BOOTSTRAP,
                 () ->
                         nodes.stream()
-                                .anyMatch(
-                                        it ->
-                                                it.rest("/primary").status() == 200
-                                                        && it.fastFailover()
-                                                                .path("armed")
-                                                                .asBoolean()),
+                                .anyMatch(it ->
+                                        it.rest("/primary").status() == 200
+                                                && it.fastFailover()
+                                                        .path("armed")
+                                                        .asBoolean(false)),
                 this::takeoverState);
     }
 

@@ -48,7 +48,8 @@ final class TestNodeConfig {
             - host all all 127.0.0.1/32 scram-sha-256
           parameters:
             unix_socket_directories: %s
-        %s"""
+        %s\
+        """
                 .formatted(
                         scope,
                         node.name(),
@@ -86,9 +87,8 @@ final class TestNodeConfig {
 
     private static String settings(String indent, SequencedMap<String, String> more) {
         StringBuilder lines = new StringBuilder();
-        more.forEach(
-                (name, value) ->
-                        lines.append(indent).append(name).append(": ").append(value).append('\n'));
+        more.forEach((name, value) ->
+                lines.append(indent).append(name).append(": ").append(value).append('\n'));
         return lines.toString();
     }
 
@@ -99,13 +99,12 @@ final class TestNodeConfig {
         // A rewind needs the WAL since the two lines parted; restarts are frequent here.
         all.putIfAbsent("wal_keep_size", "128MB");
         StringBuilder lines = new StringBuilder();
-        all.forEach(
-                (name, value) -> {
-                    if (!lines.isEmpty()) {
-                        lines.append('\n');
-                    }
-                    lines.append("        ").append(name).append(": ").append(value);
-                });
+        all.forEach((name, value) -> {
+            if (!lines.isEmpty()) {
+                lines.append('\n');
+            }
+            lines.append("        ").append(name).append(": ").append(value);
+        });
         return lines.toString();
     }
 }

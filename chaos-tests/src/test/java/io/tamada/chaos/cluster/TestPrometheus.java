@@ -34,10 +34,10 @@ final class TestPrometheus implements AutoCloseable {
         Files.writeString(
                 place.resolve("prometheus.yml"),
                 """
-            global: {scrape_interval: 1s, evaluation_interval: 1s}
-            rule_files: [alerts.yml]
-            scrape_configs: [{job_name: all, static_configs: [{targets: %s}]}]
-            """
+                global: {scrape_interval: 1s, evaluation_interval: 1s}
+                rule_files: [alerts.yml]
+                scrape_configs: [{job_name: all, static_configs: [{targets: %s}]}]
+                """
                         .formatted(targets));
         process =
                 Launched.start(

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
 
 /// Breaks changes of the topology in the middle. Each one is resumed or rolled back, and says
 /// which.
@@ -46,7 +46,7 @@ class TopologyFailureTest {
 
     /// Runs a change that must fail under a writer, and returns its output.
     private String assertRolledBack(String command, String... reasons) {
-        int stage = cluster.topology().path("stage").asInt();
+        int stage = cluster.topology().path("stage").asInt(0);
         JsonNode before = cluster.topology().at("/ha");
         AddressWriter writer = cluster.writer("w" + System.nanoTime(), nodes.postgres);
         Launched change = nodes.start("tamada -c db1.yml %s --yes".formatted(command));
@@ -168,7 +168,7 @@ class TopologyFailureTest {
 
         JsonNode checkpoint = cluster.topology().path("checkpoint");
         assertThat(cluster.tamada("backup list"))
-                .contains(checkpoint.path("snapshot_id").asText("absent"));
+                .contains(checkpoint.path("snapshot_id").asString("absent"));
         AddressWriter writer = cluster.writer("direct", nodes.postgres);
         assertThat(cluster.tamada("expand rollback --yes --no-backup"))
                 .contains("The cluster is at stage 0 (a single server).");

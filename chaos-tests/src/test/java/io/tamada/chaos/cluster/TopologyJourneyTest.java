@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import tools.jackson.databind.JsonNode;
 
 /// Takes one server from stage 0 to stage 3 and back, with a writer on the address of each stage.
 @Tag("slow")
@@ -54,16 +54,16 @@ class TopologyJourneyTest {
         AddressWriter direct = cluster.writer("direct", nodes.postgres);
         changes.get(0).run();
         assertThat(stage()).isEqualTo(1);
-        assertThat(cluster.topology().at("/pooling/endpoint").asText())
+        assertThat(cluster.topology().at("/pooling/endpoint").asString(""))
                 .isEqualTo("127.0.0.1:" + nodes.pooler);
         AddressWriter pooled = cluster.writer("pooled", nodes.pooler);
 
         changes.get(1).run();
         JsonNode replicated = cluster.topology();
         assertThat(stage()).isEqualTo(2);
-        assertThat(replicated.at("/routing/rw_endpoint").asText())
+        assertThat(replicated.at("/routing/rw_endpoint").asString(""))
                 .isEqualTo("127.0.0.1:" + HAPROXY);
-        assertThat(replicated.at("/routing/replicas").asInt()).isEqualTo(1);
+        assertThat(replicated.at("/routing/replicas").asInt(0)).isEqualTo(1);
         assertThat(replicated.at("/ha/automatic_failover").asBoolean(true)).isFalse();
         assertThat(
                         nodes.run(
@@ -76,9 +76,9 @@ class TopologyJourneyTest {
         changes.get(2).run();
         JsonNode available = cluster.topology();
         assertThat(stage()).isEqualTo(3);
-        assertThat(available.at("/routing/replicas").asInt()).isEqualTo(3);
-        assertThat(available.at("/ha/etcd_nodes").asInt()).isEqualTo(3);
-        assertThat(available.at("/ha/etcd_version").asText()).startsWith("3.");
+        assertThat(available.at("/routing/replicas").asInt(0)).isEqualTo(3);
+        assertThat(available.at("/ha/etcd_nodes").asInt(0)).isEqualTo(3);
+        assertThat(available.at("/ha/etcd_version").asString("")).startsWith("3.");
         assertThat(available.at("/replicas/lag_bytes")).hasSize(3);
 
         changes.get(3).run();
@@ -101,7 +101,7 @@ class TopologyJourneyTest {
                 .containsExactlyInAnyOrder("add db2", "add db3", "remove db2", "remove db3");
         assertThat(nodes.data(2)).doesNotExist();
         assertThat(cluster.sql("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
-        assertThat(cluster.topology().at("/ha/etcd_nodes").asInt()).isEqualTo(1);
+        assertThat(cluster.topology().at("/ha/etcd_nodes").asInt(0)).isEqualTo(1);
         assertThat(cluster.topology().at("/routing/replicas").asInt(-1)).isZero();
         assertThat(cluster.tamada("show-config")).doesNotContain("automatic_failover");
     }
@@ -143,7 +143,7 @@ class TopologyJourneyTest {
     }
 
     private void await(JsonNode id) {
-        assertThat(cluster.tamada("operation wait " + id.asText()))
+        assertThat(cluster.tamada("operation wait " + id.asString("")))
                 .contains("has succeeded. The cluster is at");
     }
 
@@ -165,7 +165,7 @@ class TopologyJourneyTest {
                         post("/v1/topology/replicas", "{\"count\": 0}"),
                         post("/v1/topology/pooling", "{\"enabled\": false}")));
 
-        assertThat(cluster.topology().at("/pooling/remove_at").isTextual()).isTrue();
+        assertThat(cluster.topology().at("/pooling/remove_at").isString()).isTrue();
         cluster.tamada("pooling on");
         assertThat(stage()).isEqualTo(1);
         assertThat(cluster.request(ALIAS + "/health", null).toString())
@@ -174,7 +174,7 @@ class TopologyJourneyTest {
         assertThat(
                         cluster.request(ALIAS.replace("main", "other") + "/topology", null)
                                 .path("status")
-                                .asInt())
+                                .asInt(0))
                 .isEqualTo(404);
         assertThat(cluster.request("/events?after=0", null).toString())
                 .containsPattern("topology_changed[^}]*tester");
@@ -190,7 +190,7 @@ class TopologyJourneyTest {
     @Thorough
     void byGraphqlWithAFailback() {
         String stage = "{ postgresTopology(serviceId: \"main\") { stage ha { currentLeader } } }";
-        assertThat(graphql(stage, "null").path("code").asText()).isEqualTo("graphql_disabled");
+        assertThat(graphql(stage, "null").path("code").asString("")).isEqualTo("graphql_disabled");
         cluster.tamada(
                 "edit-config --force -s tamada.topology.graphql=true -s tamada.prices.pooler=3 -s tamada.failback.hold_down=10");
         nodes.await("tamada -c db1.yml config show | grep graphql");
@@ -220,14 +220,14 @@ class TopologyJourneyTest {
                                 "mutation { postgresEnableHA(serviceId: \"main\", config: {autoFailback: true, maximumLagOnFailover: 10485760}) { success migrationJobId estimatedDurationMinutes patroniClusterName } }",
                                 "{}")
                         .findPath("migrationJobId"));
-        assertThat(graphql(stage, "{}").findPath("stage").asInt()).isEqualTo(3);
+        assertThat(graphql(stage, "{}").findPath("stage").asInt(0)).isEqualTo(3);
 
         String switchover =
                 "mutation { postgresSwitchover(serviceId: \"main\", targetNode: \"%s\") { success previousLeader newLeader } }";
         assertThat(
                         graphql(switchover.formatted("db9"), "{}")
                                 .at("/errors/0/extensions/code")
-                                .asText())
+                                .asString(""))
                 .isEqualTo("invalid_request");
         AddressWriter pooled = cluster.writer("pooled", nodes.pooler);
         JsonNode switched = graphql(switchover.formatted("db2"), "{}");
@@ -237,7 +237,7 @@ class TopologyJourneyTest {
         Await.until(
                 "the failback",
                 SetupNodes.TIMEOUT,
-                () -> cluster.topology().at("/ha/current_leader").asText().equals("db1"),
+                () -> cluster.topology().at("/ha/current_leader").asString("").equals("db1"),
                 () -> nodes.agentLog(2));
         cluster.finish(pooled);
     }

@@ -69,7 +69,7 @@ class TuningTest {
         assertThat(tune("--dry-run"))
                 .containsPattern("shared_buffers +\\| +128MB \\| +432MB \\| a quarter")
                 .contains("work_mem is not tuned until you remove your value from ALTER SYSTEM");
-        assertThat(ApiJson.parse(tune("--dry-run -f json")).at("/1/memory_mb").asInt())
+        assertThat(ApiJson.parse(tune("--dry-run -f json")).at("/1/memory_mb").asInt(0))
                 .isEqualTo(1024);
         assertThat(nodes.attempt("echo n | tamada -c db1.yml config tune").code()).isEqualTo(1);
         assertThat(nodes.tamada(1, "config show")).contains("enabled: false");

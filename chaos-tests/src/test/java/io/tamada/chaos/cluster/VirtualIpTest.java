@@ -103,28 +103,25 @@ class VirtualIpTest {
         assertUndisturbedBy(() -> lab.tamada(1, "switchover --force --leader n2 --candidate n1"));
         // HAProxy must not close sessions because the primary's agent answers slowly.
         url = direct;
-        assertUndisturbedBy(
-                () -> {
-                    signal(TestSignal.STOP, AGENT, List.of(1));
-                    Await.pause(Duration.ofSeconds(2));
-                    signal(TestSignal.CONT, AGENT, List.of(1));
-                });
+        assertUndisturbedBy(() -> {
+            signal(TestSignal.STOP, AGENT, List.of(1));
+            Await.pause(Duration.ofSeconds(2));
+            signal(TestSignal.CONT, AGENT, List.of(1));
+        });
         url = poolers;
-        assertUndisturbedBy(
-                () -> {
-                    signal(TestSignal.USR1, AGENT, List.of(2));
-                    lab.await("the agent to exit", () -> lab.processes(2, AGENT).isEmpty());
-                    lab.startAgent(2);
-                    lab.await(
-                            "the new agent",
-                            () -> lab.get(2, "v1/features/address").contains("\"held\":true"));
-                });
-        assertUndisturbedBy(
-                () -> {
-                    signal(TestSignal.STOP, "bin/etcd", MachineLab.NODES);
-                    Await.pause(Duration.ofSeconds(10));
-                    signal(TestSignal.CONT, "bin/etcd", MachineLab.NODES);
-                });
+        assertUndisturbedBy(() -> {
+            signal(TestSignal.USR1, AGENT, List.of(2));
+            lab.await("the agent to exit", () -> lab.processes(2, AGENT).isEmpty());
+            lab.startAgent(2);
+            lab.await(
+                    "the new agent",
+                    () -> lab.get(2, "v1/features/address").contains("\"held\":true"));
+        });
+        assertUndisturbedBy(() -> {
+            signal(TestSignal.STOP, "bin/etcd", MachineLab.NODES);
+            Await.pause(Duration.ofSeconds(10));
+            signal(TestSignal.CONT, "bin/etcd", MachineLab.NODES);
+        });
 
         assertThat(
                         lab.run(

@@ -21,7 +21,8 @@ final class WatchfulSchema {
                 RAISE 'the check of the domain is missing';
             EXCEPTION WHEN check_violation THEN
                 ASSERT SQLERRM ~ 'watch.checked';
-            END $$""";
+            END $$\
+            """;
 
     /// Runs a statement as the owner, and returns its first value.
     interface OwnerSql {

@@ -96,7 +96,7 @@ class WhyTest {
                 .contains(
                         former.name() + " is not the leader",
                         "Its last term as the leader began at 20");
-        assertThat(next.rest("/why").json().path("leads").asBoolean()).isTrue();
+        assertThat(next.rest("/why").json().path("leads").asBoolean(false)).isTrue();
     }
 
     @Test

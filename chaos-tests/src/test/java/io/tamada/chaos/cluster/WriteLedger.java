@@ -23,6 +23,7 @@ public final class WriteLedger implements AutoCloseable {
 
     private static final int SOCKET_TIMEOUT_SECONDS = 2;
     private static final Duration NO_TIMEOUT = Duration.ofSeconds(SOCKET_TIMEOUT_SECONDS);
+
     /// Longer than any fault: an acknowledgement that a frozen server gives after its thaw has to
     /// be heard.
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

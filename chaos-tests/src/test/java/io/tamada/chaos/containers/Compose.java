@@ -130,10 +130,9 @@ final class Compose implements AutoCloseable {
                         () -> {
                             String members = list.get();
                             return members.lines()
-                                                    .filter(
-                                                            it ->
-                                                                    it.matches(
-                                                                            ".*Quorum Standby.*streaming.*"))
+                                                    .filter(it ->
+                                                            it.matches(
+                                                                    ".*Quorum Standby.*streaming.*"))
                                                     .count()
                                             == 2
                                     && !members.contains("cannot tolerate a node failure");

@@ -62,10 +62,8 @@ class ExtensionImageTest {
                     "the first backup",
                     TIMEOUT,
                     () ->
-                            Compose.peek(
-                                            () ->
-                                                    compose.inside(
-                                                            "node1", "tamada", "backup", "status"))
+                            Compose.peek(() ->
+                                            compose.inside("node1", "tamada", "backup", "status"))
                                     .contains("Restorable:  from"),
                     compose::logs);
 
@@ -80,10 +78,8 @@ class ExtensionImageTest {
                     "a backup after the failover",
                     TIMEOUT,
                     () ->
-                            !Compose.peek(
-                                            () ->
-                                                    compose.inside(
-                                                            "node1", "tamada", "backup", "create"))
+                            !Compose.peek(() ->
+                                            compose.inside("node1", "tamada", "backup", "create"))
                                     .startsWith("error: "),
                     compose::logs);
 

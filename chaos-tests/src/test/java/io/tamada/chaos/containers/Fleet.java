@@ -1,7 +1,5 @@
 package io.tamada.chaos.containers;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.model.AccessMode;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Volume;
@@ -23,6 +21,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.containers.Network;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Nodes of one application on a network of their own, and a location API that knows them.
 final class Fleet implements AutoCloseable {
@@ -135,7 +135,7 @@ final class Fleet implements AutoCloseable {
     private long count(JsonNode list, String field, String... values) {
         long count = 0;
         for (JsonNode one : list) {
-            count += List.of(values).contains(one.path(field).asText()) ? 1 : 0;
+            count += List.of(values).contains(one.path(field).asString("")) ? 1 : 0;
         }
         return count;
     }
@@ -171,9 +171,9 @@ final class Fleet implements AutoCloseable {
                 () -> {
                     String id = node.id();
                     for (JsonNode known : cluster().path("membership").path("nodes")) {
-                        if (known.path("id").asText().equals(id)) {
-                            return known.path("etcd").asText().equals("voter")
-                                    && known.path("host").asText().equals(node.name())
+                        if (known.path("id").asString("").equals(id)) {
+                            return known.path("etcd").asString("").equals("voter")
+                                    && known.path("host").asString("").equals(node.name())
                                     && node.query("/replica").status() == 200;
                         }
                     }
@@ -212,12 +212,11 @@ final class Fleet implements AutoCloseable {
     String tails() {
         StringBuilder text = new StringBuilder();
         nodes.values()
-                .forEach(
-                        node ->
-                                text.append("\n---- ")
-                                        .append(node.name())
-                                        .append('\n')
-                                        .append(node.tail(15)));
+                .forEach(node ->
+                        text.append("\n---- ")
+                                .append(node.name())
+                                .append('\n')
+                                .append(node.tail(15)));
         return text.toString();
     }
 

@@ -64,7 +64,7 @@ class ImageJourneyTest {
                                         TIMEOUT,
                                         () ->
                                                 fleet.cluster()
-                                                        .findValuesAsText("role")
+                                                        .findValuesAsString("role")
                                                         .contains("sync_standby"),
                                         fleet::tails);
                         int former = fleet.leader();

@@ -74,10 +74,10 @@ class MovingInTest {
         for (BareMachine machine : all) {
             machine.run(
                     """
-                set -e; pg_dropcluster --stop %1$s main
-                echo 'etcd3: {host: "%2$s"}' >/etc/patroni/dcs.yml
-                pg_createconfig_patroni %1$s main; systemctl enable --now patroni@%1$s-main
-                """
+                    set -e; pg_dropcluster --stop %1$s main
+                    echo 'etcd3: {host: "%2$s"}' >/etc/patroni/dcs.yml
+                    pg_createconfig_patroni %1$s main; systemctl enable --now patroni@%1$s-main
+                    """
                             .formatted(major, etcd));
             machine.install(deb);
             machine.await(list, "Leader +. running");
@@ -155,11 +155,11 @@ class MovingInTest {
             }
             machine.run(
                     """
-                set -e; pg_dropcluster --stop $(ls /etc/postgresql) main
-                PATRONI_ETCD3_HOSTS=%s PATRONI_SUPERUSER_PASSWORD=a PATRONI_REPLICATION_PASSWORD=b \\
-                    tamada config generate --sample >/etc/tamada/tamada.yml
-                systemctl daemon-reload; systemctl enable --now tamada
-                """
+                    set -e; pg_dropcluster --stop $(ls /etc/postgresql) main
+                    PATRONI_ETCD3_HOSTS=%s PATRONI_SUPERUSER_PASSWORD=a PATRONI_REPLICATION_PASSWORD=b \\
+                        tamada config generate --sample >/etc/tamada/tamada.yml
+                    systemctl daemon-reload; systemctl enable --now tamada
+                    """
                             .formatted(etcd));
             machine.await("tamada list", "Leader +. running");
         }

@@ -51,12 +51,10 @@ final class NodeContainer implements AutoCloseable {
                 new GenericContainer<>(DockerImageName.parse(IMAGE))
                         .withNetwork(network)
                         .withEnv(environment)
-                        .withCreateContainerCmdModifier(
-                                command -> {
-                                    command.withName(name);
-                                    Objects.requireNonNull(command.getHostConfig())
-                                            .withBinds(binds);
-                                });
+                        .withCreateContainerCmdModifier(command -> {
+                            command.withName(name);
+                            Objects.requireNonNull(command.getHostConfig()).withBinds(binds);
+                        });
         container.start();
     }
 

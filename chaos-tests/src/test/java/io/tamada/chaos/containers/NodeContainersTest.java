@@ -2,7 +2,6 @@ package io.tamada.chaos.containers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.cli.locationapi.ResponseFault;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.testcontainers.containers.Container.ExecResult;
+import tools.jackson.databind.JsonNode;
 
 /// What a platform does to containers, done to three and more nodes while a client writes in
 /// synchronous mode: nothing acknowledged may be lost, and there may never be a second cluster.

@@ -37,7 +37,8 @@ class PackagesTest {
         first.run(
                 """
                 dpkg-deb -x /tamada.deb /tmp/unpacked && cd /tmp/unpacked/usr/share/doc/tamada &&
-                links=$(grep -rhoP '\\]\\(\\.\\./\\.\\./\\K[^)#]+' --exclude-dir=internals docs) && ls $links""");
+                links=$(grep -rhoP '\\]\\(\\.\\./\\.\\./\\K[^)#]+' --exclude-dir=internals docs) && ls $links\
+                """);
         first.await("tamada doctor", ALL_VOTE);
         assertThat(first.run("cat /etc/postgresql/*/main/start.conf").lines()).contains("manual");
         assertThat(first.run("systemctl show --property RequiresMountsFor tamada"))
@@ -220,12 +221,11 @@ class PackagesTest {
                 "psql 'host=localhost port=5440 user=postgres password=chosen'",
                 () ->
                         all.reversed()
-                                .forEach(
-                                        one ->
-                                                one.run(
-                                                        asUser(
-                                                                unpack
-                                                                        + "tamada/bin/tamada node restart-agent"))));
+                                .forEach(one ->
+                                        one.run(
+                                                asUser(
+                                                        unpack
+                                                                + "tamada/bin/tamada node restart-agent"))));
 
         first.powerOff();
         all.getLast().await(asUser("tamada/bin/tamada list"), "db[23][^\n]*Leader");

@@ -124,16 +124,13 @@ class PatroniPackageMoveTest {
                     // A playbook installs the package on all nodes at once.
                     assertThat(
                                     all.stream()
-                                            .map(
-                                                    it ->
-                                                            CompletableFuture.supplyAsync(
-                                                                    () -> it.peek(INSTALL),
-                                                                    Thread::startVirtualThread))
+                                            .map(it ->
+                                                    CompletableFuture.supplyAsync(
+                                                            () -> it.peek(INSTALL),
+                                                            Thread::startVirtualThread))
                                             .toList())
-                            .allSatisfy(
-                                    output ->
-                                            assertThat(output.join())
-                                                    .contains("runs Tamada", KEPT));
+                            .allSatisfy(output ->
+                                    assertThat(output.join()).contains("runs Tamada", KEPT));
                     for (String change : List.of("remove", "install", "purge")) {
                         first.run(APT + change + " patroni");
                     }
@@ -150,10 +147,9 @@ class PatroniPackageMoveTest {
         all.forEach(machine -> machine.await("pg_isready", "accepting connections"));
         first.await(LIST, Machines.TWO_STREAM);
         assertThat(all)
-                .allSatisfy(
-                        it ->
-                                assertThat(it.sql("SELECT count(*) FROM beats WHERE id <= " + rows))
-                                        .isEqualTo(rows));
+                .allSatisfy(it ->
+                        assertThat(it.sql("SELECT count(*) FROM beats WHERE id <= " + rows))
+                                .isEqualTo(rows));
     }
 
     @Test

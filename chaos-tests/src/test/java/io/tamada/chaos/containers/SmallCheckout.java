@@ -37,14 +37,14 @@ final class SmallCheckout {
         Files.createDirectories(directory);
         Files.writeString(directory.resolve("tamada"), LAUNCHER);
         return """
-                cd '%1$s' && mkdir .ci charts docs ../bin
-                cp -R '%2$s/packaging' '%2$s/scripts' '%2$s/.gitignore' . && cp -RL '%2$s/charts/tamada' charts
-                printf '#!/bin/sh\\n[ "$1" = tag ] || exec %%s "$@"\\n' "$(command -v docker)" >../bin/docker
-                echo '#!/bin/sh' >.ci/complete && chmod +x tamada .ci/complete ../bin/docker
-                echo '<revision>0.0.1</revision>' >pom.xml && echo '# A small manual' >docs/README.md
-                git init -q && git config user.name test && git config user.email test@example.com
-                git add -A && git commit -qm test
-                """
+        cd '%1$s' && mkdir .ci charts docs ../bin
+        cp -R '%2$s/packaging' '%2$s/scripts' '%2$s/.gitignore' . && cp -RL '%2$s/charts/tamada' charts
+        printf '#!/bin/sh\\n[ "$1" = tag ] || exec %%s "$@"\\n' "$(command -v docker)" >../bin/docker
+        echo '#!/bin/sh' >.ci/complete && chmod +x tamada .ci/complete ../bin/docker
+        echo '<revision>0.0.1</revision>' >pom.xml && echo '# A small manual' >docs/README.md
+        git init -q && git config user.name test && git config user.email test@example.com
+        git add -A && git commit -qm test
+        """
                 .formatted(directory, AgentProgram.launcher().getParent());
     }
 }

@@ -77,24 +77,22 @@ final class AgentFaults {
             Thread killer =
                     Thread.ofPlatform()
                             .daemon()
-                            .start(
-                                    () -> {
-                                        scene.awaitBeginning();
-                                        Await.pause(STATEMENTS_ARE_RUNNING);
-                                        scene.replicationEnds();
-                                        primary.killPostmaster();
-                                    });
+                            .start(() -> {
+                                scene.awaitBeginning();
+                                Await.pause(STATEMENTS_ARE_RUNNING);
+                                scene.replicationEnds();
+                                primary.killPostmaster();
+                            });
             fault.inflict(scene);
             killer.join();
         };
     }
 
     static Fault postmasterStopped(double ttls) {
-        return withPostmasterStopped(
-                scene -> {
-                    scene.begins();
-                    scene.last(ttls);
-                });
+        return withPostmasterStopped(scene -> {
+            scene.begins();
+            scene.last(ttls);
+        });
     }
 
     private static void continueIfThere(TestNode node, long postmaster) {

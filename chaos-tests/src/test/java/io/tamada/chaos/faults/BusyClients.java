@@ -110,14 +110,13 @@ final class BusyClients implements AutoCloseable {
                 Thread.ofPlatform()
                         .daemon()
                         .name("client-" + name)
-                        .start(
-                                () -> {
-                                    try {
-                                        part.play();
-                                    } catch (SQLException _) {
-                                        // The server is gone, as it should be; the ledger tells.
-                                    }
-                                }));
+                        .start(() -> {
+                            try {
+                                part.play();
+                            } catch (SQLException _) {
+                                // The server is gone, as it should be; the ledger tells.
+                            }
+                        }));
     }
 
     /// The moment of the fault: one backend is stopped, the long statement begins.

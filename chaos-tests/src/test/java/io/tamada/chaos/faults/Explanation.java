@@ -62,10 +62,9 @@ final class Explanation {
         String noticed =
                 why.lines()
                         .map(String::strip)
-                        .filter(
-                                line ->
-                                        line.matches("\\d{4}-.*")
-                                                && line.compareTo(IsoTimestamp.utc(since)) > 0)
+                        .filter(line ->
+                                line.matches("\\d{4}-.*")
+                                        && line.compareTo(IsoTimestamp.utc(since)) > 0)
                         .collect(Collectors.joining("\n"));
         List<String> errors = new ArrayList<>();
         for (IncidentCause cause : IncidentCause.values()) {

@@ -25,22 +25,20 @@ final class FastFailoverRows {
     /// which have synchronous counterparts.
     static List<Row> repeating(List<Row> ordinary) {
         return ordinary.stream()
-                .filter(
-                        row ->
-                                row.expectation().loss() != Expectation.Loss.HELD_BACK
-                                        && !row.name().startsWith("node-"))
-                .map(
-                        row ->
-                                new Row(
-                                        row.name() + SUFFIX,
-                                        row.family(),
-                                        row.meaning(),
-                                        plan -> withFastFailover(row.plan().apply(plan)),
-                                        row.preparation(),
-                                        row.variants(),
-                                        row.expectation().losingNothing(),
-                                        row.clients(),
-                                        row.requires()))
+                .filter(row ->
+                        row.expectation().loss() != Expectation.Loss.HELD_BACK
+                                && !row.name().startsWith("node-"))
+                .map(row ->
+                        new Row(
+                                row.name() + SUFFIX,
+                                row.family(),
+                                row.meaning(),
+                                plan -> withFastFailover(row.plan().apply(plan)),
+                                row.preparation(),
+                                row.variants(),
+                                row.expectation().losingNothing(),
+                                row.clients(),
+                                row.requires()))
                 .toList();
     }
 
@@ -99,22 +97,15 @@ final class FastFailoverRows {
                 scene -> {
                     List<Long> ports =
                             Stream.of(cut)
-                                    .flatMap(
-                                            it ->
-                                                    it
-                                                            .select("client_port", scene.primary())
-                                                            .stream())
+                                    .flatMap(it ->
+                                            it.select("client_port", scene.primary()).stream())
                                     .toList();
                     try (var standbys = new IptablesFaults()) {
                         scene.network().cut(scene.primary().name(), etcd);
                         scene.begins();
-                        ports.forEach(
-                                port ->
-                                        standbys.drop(
-                                                "--source",
-                                                "127.0.0.1",
-                                                portOption,
-                                                port.intValue()));
+                        ports.forEach(port ->
+                                standbys.drop(
+                                        "--source", "127.0.0.1", portOption, port.intValue()));
                         scene.lastUntilSomebodyTookOver();
                         standbys.heal();
                         scene.last(0.15);

@@ -52,11 +52,10 @@ class FaultTierTest {
                 name,
                 () -> {
                     row.hindrance(tier.machine())
-                            .ifPresent(
-                                    why -> {
-                                        System.out.println("skipped " + name + ": " + why);
-                                        Assumptions.abort(why);
-                                    });
+                            .ifPresent(why -> {
+                                System.out.println("skipped " + name + ": " + why);
+                                Assumptions.abort(why);
+                            });
                     RepeatResult result = RESULTS.add(tier.run(row, number));
                     assertThat(result.judgement().errors()).isEmpty();
                 });

@@ -161,21 +161,18 @@ final class Judge {
         return expectation.loss() == Expectation.Loss.NONE
                 && evidence.missing().isEmpty()
                 && evidence.report().acknowledged().stream()
-                        .allMatch(
-                                each ->
-                                        each.timeline() != timeline
-                                                || each.sentNanos() < sentBeforeNanos);
+                        .allMatch(each ->
+                                each.timeline() != timeline || each.sentNanos() < sentBeforeNanos);
     }
 
     /// While its node stands still a server acknowledges nothing: what is between the new
     /// primary's first acknowledgement and the thaw is no part of an overlap, unless it did.
     private boolean acknowledgedBeforeThaw(int timeline, long next) {
         return evidence.report().acknowledged().stream()
-                .anyMatch(
-                        each ->
-                                each.timeline() == timeline
-                                        && each.ackedNanos() >= next
-                                        && each.ackedNanos() < evidence.thawNanos());
+                .anyMatch(each ->
+                        each.timeline() == timeline
+                                && each.ackedNanos() >= next
+                                && each.ackedNanos() < evidence.thawNanos());
     }
 
     private long thawOr(long nanos) {
@@ -184,15 +181,14 @@ final class Judge {
 
     private String describe(SequencedMap<Integer, Reign> reigns) {
         StringBuilder text = new StringBuilder();
-        reigns.forEach(
-                (timeline, reign) ->
-                        text.append(
-                                "%s on timeline %d from %d to %d ms; "
-                                        .formatted(
-                                                reign.server,
-                                                timeline,
-                                                millis(reign.firstNanos - evidence.faultNanos()),
-                                                millis(reign.lastNanos - evidence.faultNanos()))));
+        reigns.forEach((timeline, reign) ->
+                text.append(
+                        "%s on timeline %d from %d to %d ms; "
+                                .formatted(
+                                        reign.server,
+                                        timeline,
+                                        millis(reign.firstNanos - evidence.faultNanos()),
+                                        millis(reign.lastNanos - evidence.faultNanos()))));
         return text.toString();
     }
 

@@ -258,11 +258,10 @@ final class Rows {
                         "The primary's postmaster is killed, but not its agent, with `synchronous_mode: %s`."
                                 .formatted(mode.replace("'", "")),
                         OTHER_LEADS.losingNothing(),
-                        AgentFaults.withPostmasterKilled(
-                                scene -> {
-                                    scene.begins();
-                                    scene.lastUntilSomebodyTookOver();
-                                }))
+                        AgentFaults.withPostmasterKilled(scene -> {
+                            scene.begins();
+                            scene.lastUntilSomebodyTookOver();
+                        }))
                 .of(Family.SYNCHRONOUS)
                 .withBusyClients()
                 .on(plan -> plan.withDcs("synchronous_mode", mode));
@@ -346,10 +345,9 @@ final class Rows {
                         "A standby is down until the WAL that its slot retained has been removed.",
                         SAME_LEADS.losingNothing().withoutFailedWrite(),
                         RejoinFaults.standbysWalGone())
-                .on(
-                        plan ->
-                                plan.withParameter("max_slot_wal_keep_size", "32MB")
-                                        .withParameter("wal_keep_size", "0"));
+                .on(plan ->
+                        plan.withParameter("max_slot_wal_keep_size", "32MB")
+                                .withParameter("wal_keep_size", "0"));
     }
 
     /// The fault itself causes the lag, which must not prevent the failover.

@@ -1,6 +1,5 @@
 package io.tamada.chaos.faults;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.EtcdRoute;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Runs repeats of rows. The cluster of a row lives from repeat to repeat while they pass, so that
 /// each begins with what the one before has left; after a failure its logs are kept and the next
@@ -140,11 +140,11 @@ final class Tier implements AutoCloseable {
                     // Each change of the synchronous standbys disarms fast failover for a moment.
                     TestNode leader = awaitSettled(here);
                     JsonNode state = leader.fastFailover();
-                    String reason = state.path("reason").asText();
+                    String reason = state.path("reason").asString("");
                     if (reason.matches(".*(last takeover|last ten minutes).*")) {
                         switchOver(here, leader);
                     }
-                    return state.path("armed").asBoolean()
+                    return state.path("armed").asBoolean(false)
                             ? new Await.Seen.Yes<>(leader)
                             : new Await.Seen.NotYet<TestNode>(reason);
                 });

@@ -1,7 +1,7 @@
 package io.tamada.chaos.faults;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.chaos.cluster.Await;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -21,7 +21,6 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Proxy(String name, String node, int port) {}
 
@@ -158,7 +157,7 @@ final class ToxiproxyFaults implements NetworkFaults {
 
     private void query(String method, String path, Map<String, Object> document) {
         try {
-            String body = document.isEmpty() ? "" : JSON.writeValueAsString(document);
+            String body = document.isEmpty() ? "" : Json.MAPPER.writeValueAsString(document);
             HttpResponse<String> answer = send(method, path, body);
             if (answer.statusCode() / 100 != 2) {
                 throw new IllegalStateException(

@@ -91,7 +91,7 @@ class ClustersJourneyTest {
         int port =
                 ApiJson.parse(journey.tamada("cluster info %s --format json".formatted(cluster)))
                         .path("port")
-                        .asInt();
+                        .asInt(0);
         return journey.lab()
                 .run(
                         1,

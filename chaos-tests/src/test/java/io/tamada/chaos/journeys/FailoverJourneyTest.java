@@ -114,12 +114,10 @@ class FailoverJourneyTest {
                         "a successor",
                         () ->
                                 MachineLab.NODES.stream()
-                                        .anyMatch(
-                                                node ->
-                                                        node != former
-                                                                && journey.lab()
-                                                                        .responds(
-                                                                                node, "primary")));
+                                        .anyMatch(node ->
+                                                node != former
+                                                        && journey.lab()
+                                                                .responds(node, "primary")));
         assertThat(journey.peek(former, "SELECT pg_is_in_recovery()"))
                 .as("the former primary")
                 .isNotEqualTo("f");

@@ -102,32 +102,30 @@ class GrowthJourneyTest {
     }
 
     private void stallMachine() {
-        assertServerSurvives(
-                () -> {
-                    List<Long> all = journey.lab().processes(1, "");
-                    all.forEach(TestSignal.STOP::to);
-                    Await.pause(BEYOND_TTL);
-                    all.forEach(TestSignal.CONT::to);
-                });
+        assertServerSurvives(() -> {
+            List<Long> all = journey.lab().processes(1, "");
+            all.forEach(TestSignal.STOP::to);
+            Await.pause(BEYOND_TTL);
+            all.forEach(TestSignal.CONT::to);
+        });
     }
 
     /// The new agent finds an etcd that does not respond.
     private void loseAgentAndEtcd() {
-        assertServerSurvives(
-                () -> {
-                    List<Long> etcd = journey.lab().processes(1, "etcd --name");
-                    assertThat(etcd).hasSize(1);
-                    etcd.forEach(TestSignal.STOP::to);
-                    journey.lab().processes(1, LabJourney.AGENT).forEach(TestSignal.KILL::to);
-                    journey.lab().startAgent(1);
-                    Await.pause(BEYOND_TTL);
-                    journey.lab().await("/primary", () -> journey.lab().responds(1, "primary"));
-                    journey.application().awaitCommit();
-                    assertThat(journey.refusal("config show"))
-                            .contains("etcd has no member on another node")
-                            .doesNotContain("recover-etcd", "missing nodes");
-                    etcd.forEach(TestSignal.CONT::to);
-                });
+        assertServerSurvives(() -> {
+            List<Long> etcd = journey.lab().processes(1, "etcd --name");
+            assertThat(etcd).hasSize(1);
+            etcd.forEach(TestSignal.STOP::to);
+            journey.lab().processes(1, LabJourney.AGENT).forEach(TestSignal.KILL::to);
+            journey.lab().startAgent(1);
+            Await.pause(BEYOND_TTL);
+            journey.lab().await("/primary", () -> journey.lab().responds(1, "primary"));
+            journey.application().awaitCommit();
+            assertThat(journey.refusal("config show"))
+                    .contains("etcd has no member on another node")
+                    .doesNotContain("recover-etcd", "missing nodes");
+            etcd.forEach(TestSignal.CONT::to);
+        });
     }
 
     private void assertServerSurvives(Runnable fault) {
@@ -137,10 +135,9 @@ class GrowthJourneyTest {
                 () ->
                         lab.get(1, "metrics")
                                 .lines()
-                                .anyMatch(
-                                        it ->
-                                                it.matches(
-                                                        "tamada_lease_remaining_seconds.* [0-9]{10}.*")));
+                                .anyMatch(it ->
+                                        it.matches(
+                                                "tamada_lease_remaining_seconds.* [0-9]{10}.*")));
         String startedAt = journey.peek(1, "SELECT pg_postmaster_start_time()");
         fault.run();
         awaitStage(1);

@@ -95,7 +95,9 @@ class ImportJourneyTest {
     }
 
     private String firstBackup() {
-        return ApiJson.parse(journey.tamada("backup list --format json")).at("/0/label").asText();
+        return ApiJson.parse(journey.tamada("backup list --format json"))
+                .at("/0/label")
+                .asString("");
     }
 
     /// The source runs on the machine of the application.
@@ -105,13 +107,13 @@ class ImportJourneyTest {
                 .run(
                         MachineLab.APPLICATION,
                         """
-            cd source
-            as_postgres() { setpriv --reuid=postgres --regid=postgres --init-groups "$@"; }
-            as_postgres initdb --no-sync --auth=trust --encoding=UTF8 --locale=C --pgdata=data
-            echo 'host all all 192.0.2.0/24 scram-sha-256' >>data/pg_hba.conf
-            as_postgres pg_ctl start --pgdata=data --log=server.log --options="-c listen_addresses=192.0.2.254 -c wal_level=logical -c password_encryption=scram-sha-256 -k $PWD"
-            as_postgres psql -Xq -h "$PWD" -c "CREATE ROLE app LOGIN REPLICATION PASSWORD 'only-for-tests'" -c 'CREATE DATABASE shop OWNER app'
-            """);
+                        cd source
+                        as_postgres() { setpriv --reuid=postgres --regid=postgres --init-groups "$@"; }
+                        as_postgres initdb --no-sync --auth=trust --encoding=UTF8 --locale=C --pgdata=data
+                        echo 'host all all 192.0.2.0/24 scram-sha-256' >>data/pg_hba.conf
+                        as_postgres pg_ctl start --pgdata=data --log=server.log --options="-c listen_addresses=192.0.2.254 -c wal_level=logical -c password_encryption=scram-sha-256 -k $PWD"
+                        as_postgres psql -Xq -h "$PWD" -c "CREATE ROLE app LOGIN REPLICATION PASSWORD 'only-for-tests'" -c 'CREATE DATABASE shop OWNER app'
+                        """);
         Files.writeString(journey.lab().place().resolve("source.url"), SOURCE + "\n");
         journey.lab()
                 .run(

@@ -3,7 +3,6 @@ package io.tamada.chaos.journeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.JourneySteps;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.KeptLogs;
@@ -27,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.databind.JsonNode;
 
 /// A journey on machines that `tamada setup` configures. After every step, the application must
 /// commit, it must find every acknowledged row, and exactly one server must be a primary.
@@ -237,10 +237,10 @@ final class LabJourney implements AfterEachCallback {
                 "%d standbys".formatted(count),
                 cluster ->
                         Collections.frequency(
-                                                cluster.path("members").findValuesAsText("state"),
+                                                cluster.path("members").findValuesAsString("state"),
                                                 "streaming")
                                         == count
-                                && cluster.path("members").findValuesAsText("role").stream()
+                                && cluster.path("members").findValuesAsString("role").stream()
                                         .anyMatch(role -> role.endsWith("_standby")));
         int primary = primary();
         lab().await(
@@ -258,7 +258,7 @@ final class LabJourney implements AfterEachCallback {
                 "three voting etcd members",
                 cluster ->
                         Collections.frequency(
-                                        cluster.at("/membership/nodes").findValuesAsText("etcd"),
+                                        cluster.at("/membership/nodes").findValuesAsString("etcd"),
                                         "voter")
                                 == 3);
         for (int node : running) {

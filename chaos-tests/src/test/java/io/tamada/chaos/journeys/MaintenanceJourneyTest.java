@@ -164,14 +164,13 @@ class MaintenanceJourneyTest {
                         "the end of the restart",
                         () -> journey.lab().get(1, "v1/maintenance").contains("\"succeeded\""));
         assertThat(List.of(1, 2))
-                .allSatisfy(
-                        node ->
-                                assertThat(
-                                                journey.peek(
-                                                        node,
-                                                        "SELECT pg_postmaster_start_time() > '%s'"
-                                                                .formatted(installed)))
-                                        .isEqualTo("t"));
+                .allSatisfy(node ->
+                        assertThat(
+                                        journey.peek(
+                                                node,
+                                                "SELECT pg_postmaster_start_time() > '%s'"
+                                                        .formatted(installed)))
+                                .isEqualTo("t"));
         journey.awaitOutput("events --shared", "maintenance_completed");
     }
 }

@@ -2,8 +2,6 @@ package io.tamada.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Lints and renders the chart, which needs Helm but no Kubernetes cluster.
 @Tag("slow")
@@ -53,7 +53,9 @@ class HelmChartTest {
                         .loadAllFromString(template(values).succeeded())) {
             JsonNode object = ApiJson.MAPPER.valueToTree(document);
             objects.set(
-                    object.path("kind").asText() + "/" + object.at("/metadata/name").asText(),
+                    object.path("kind").asString("")
+                            + "/"
+                            + object.at("/metadata/name").asString(""),
                     object);
         }
         return objects;
@@ -70,7 +72,7 @@ class HelmChartTest {
     private static String secret(JsonNode objects, String name, String key) {
         return new String(
                 Base64.getDecoder()
-                        .decode(objects.path("Secret/" + name).at("/data/" + key).asText()),
+                        .decode(objects.path("Secret/" + name).at("/data/" + key).asString("")),
                 StandardCharsets.UTF_8);
     }
 
@@ -85,8 +87,7 @@ class HelmChartTest {
     void theDefaultsNeedNoPrivileges() {
         ObjectNode objects = render("");
 
-        assertThat(objects.fieldNames())
-                .toIterable()
+        assertThat(objects.propertyNames())
                 .containsExactlyInAnyOrder(
                         "StatefulSet/db",
                         "Service/db",
@@ -117,10 +118,10 @@ class HelmChartTest {
     void optionsReachTheirObjects() {
         ObjectNode objects = render(ALL_OPTIONS);
 
-        assertThat(objects.fieldNames())
-                .toIterable()
+        assertThat(objects.propertyNames())
                 .contains("PodMonitor/db", "NetworkPolicy/db", "Job/db-final-backup");
-        assertThat(objects.path("Service/db").at("/spec/type").asText()).isEqualTo("LoadBalancer");
+        assertThat(objects.path("Service/db").at("/spec/type").asString(""))
+                .isEqualTo("LoadBalancer");
         assertThat(pod(objects).toString())
                 .contains(
                         "\"read-write\",\"containerPort\":6432",
@@ -129,7 +130,7 @@ class HelmChartTest {
                         "\"RESTORE_AT\",\"value\":\"2027-01-31 14:30\"",
                         "requiredDuringScheduling")
                 .doesNotContain("RESTORE_S3", "PASSPHRASE");
-        assertThat(objects.path("PrometheusRule/db").findValuesAsText("expr"))
+        assertThat(objects.path("PrometheusRule/db").findValuesAsString("expr"))
                 .allMatch(rule -> rule.contains("{job=\"prod/db\""))
                 .contains(
                         "haproxy_backend_active_servers{job=\"prod/db\",proxy=~\".*primary\"} == 0");
@@ -140,12 +141,12 @@ class HelmChartTest {
         ObjectNode objects =
                 render(
                         """
-                backup: {s3: {bucket: b, keyType: web-id}}
-                restore: {cluster: old, azure: {account: acct, container: box, keyType: sas}, path: pg, existingSecret: old}
-                serviceAccount: {create: true, annotations: {owner: dba}, awsRoleArn: "arn:aws:iam::1:role/db"}
-                """);
+                        backup: {s3: {bucket: b, keyType: web-id}}
+                        restore: {cluster: old, azure: {account: acct, container: box, keyType: sas}, path: pg, existingSecret: old}
+                        serviceAccount: {create: true, annotations: {owner: dba}, awsRoleArn: "arn:aws:iam::1:role/db"}
+                        """);
 
-        assertThat(objects.path("ServiceAccount/db").at("/metadata/annotations/owner").asText())
+        assertThat(objects.path("ServiceAccount/db").at("/metadata/annotations/owner").asString(""))
                 .isEqualTo("dba");
         assertThat(pod(objects).toString())
                 .contains(
@@ -178,7 +179,7 @@ class HelmChartTest {
                         "\"name\":\"restore\",\"mountPath\":\"/mnt/second\",\"readOnly\":false")
                 .containsOnlyOnce("\"claimName\":\"far\"")
                 .doesNotContain("SECOND_S3");
-        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asText())
+        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asString(""))
                 .contains("\"second\":{\"retention\":\"30d\"}");
     }
 
@@ -194,7 +195,7 @@ class HelmChartTest {
                         "{replicas: 5, replication: quorum, config: {ttl: 10, failsafe_mode: false, maximum_lag_on_failover: 50000000}, postgresql: {parameters: {work_mem: 8MB}}}");
 
         assertThat(pod(changed)).isEqualTo(pod(render("replicas: 1")));
-        assertThat(changed.path("ConfigMap/db-release").at("/data/config.json").asText())
+        assertThat(changed.path("ConfigMap/db-release").at("/data/config.json").asString(""))
                 .contains(
                         "\"ttl\":10", "\"quorum\"", "8MB", "\"failsafe_mode\":false", ":50000000");
     }
@@ -217,7 +218,7 @@ class HelmChartTest {
                 .isEqualTo("postgresql://blog:%s@db.prod.svc:5432/blog?sslmode=require", blog);
         assertThat(secret(objects, "db-app-team-wiki", "DATABASE_URL"))
                 .isEqualTo("postgresql://wiki:%s@db.prod.svc:5432/team_wiki?sslmode=require", wiki);
-        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asText())
+        assertThat(objects.path("ConfigMap/db-release").at("/data/config.json").asString(""))
                 .contains("{\"extensions\":[\"citext\"],\"name\":\"blog\",\"owner\":\"blog\"}");
     }
 
@@ -238,7 +239,7 @@ class HelmChartTest {
         assertThat(render(values)).isEqualTo(render(values));
         assertThat(url(render(values))).startsWith("postgresql://app@");
         assertThat(url(render(""))).isNotEqualTo(url(render("")));
-        assertThat(render("").findValuesAsText("immutable")).containsExactly("true", "true");
+        assertThat(render("").findValuesAsString("immutable")).containsExactly("true", "true");
     }
 
     @ParameterizedTest

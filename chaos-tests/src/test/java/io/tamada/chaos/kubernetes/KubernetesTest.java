@@ -269,15 +269,12 @@ class KubernetesTest {
         namespace.awaitHealthy("db", 5);
         assertThat(namespace.leader("db")).isEqualTo("db-4");
         writer.survives("scaling from 5 to 3, with the leader", 3, () -> update("replicas: 3"));
-        TestNamespace.eventually(
-                () ->
-                        assertThat(
-                                        namespace
-                                                .sql(
-                                                        "db",
-                                                        "SELECT count(*) FROM pg_replication_slots")
-                                                .output())
-                                .isEqualTo("2"));
+        TestNamespace.eventually(() ->
+                assertThat(
+                                namespace
+                                        .sql("db", "SELECT count(*) FROM pg_replication_slots")
+                                        .output())
+                        .isEqualTo("2"));
 
         assertThat(namespace.deploy("db", "replicas: 1").failed())
                 .contains("db-2 -- tamada node remove");
@@ -327,10 +324,9 @@ class KubernetesTest {
         assertThat(namespace.secret("db-app", "DATABASE_URL")).isEqualTo(url);
         namespace.awaitHealthy("db", 3);
         String doctor = "exec %s -- tamada doctor".formatted(namespace.leader("db"));
-        TestNamespace.eventually(
-                () ->
-                        assertThat(namespace.tryKubectl(doctor).output())
-                                .contains("deleted a pod that is still needed"));
+        TestNamespace.eventually(() ->
+                assertThat(namespace.tryKubectl(doctor).output())
+                        .contains("deleted a pod that is still needed"));
         update("replicas: 4");
         namespace.awaitHealthy("db", 4);
         assertThat(namespace.secret("db-app", "DATABASE_URL")).contains(":second@");
@@ -355,10 +351,8 @@ class KubernetesTest {
         writer.survives("pooling turned off", 3, () -> update("pooling: {enabled: false}"));
 
         update("{auth: {password: \"it's @ 100%/ä\"}, postgresql: {parameters: {work_mem: 9MB}}}");
-        TestNamespace.eventually(
-                () ->
-                        assertThat(namespace.sql("db", "SHOW work_mem").succeeded())
-                                .isEqualTo("9MB"));
+        TestNamespace.eventually(() ->
+                assertThat(namespace.sql("db", "SHOW work_mem").succeeded()).isEqualTo("9MB"));
     }
 
     @Test
@@ -406,13 +400,11 @@ class KubernetesTest {
     }
 
     private void awaitBackup(String release, String... options) {
-        TestNamespace.eventually(
-                () ->
-                        assertThat(
-                                        namespace.kubectl(
-                                                "exec %s-0 -- tamada backup list"
-                                                        .formatted(release),
-                                                options))
-                                .containsPattern("[0-9]{6}F"));
+        TestNamespace.eventually(() ->
+                assertThat(
+                                namespace.kubectl(
+                                        "exec %s-0 -- tamada backup list".formatted(release),
+                                        options))
+                        .containsPattern("[0-9]{6}F"));
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.chaos.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
+import tools.jackson.databind.JsonNode;
 
 /// A new namespace that enforces the Pod Security level `restricted`, and is deleted at the end.
 final class TestNamespace implements AutoCloseable {
@@ -99,32 +99,31 @@ final class TestNamespace implements AutoCloseable {
         return cluster(release)
                 .path("members")
                 .valueStream()
-                .filter(it -> it.path("role").asText().equals("leader"))
+                .filter(it -> it.path("role").asString("").equals("leader"))
                 .findFirst()
                 .orElseThrow()
                 .path("name")
-                .asText();
+                .asString("");
     }
 
     /// Waits until all pods are ready and replicate, and until a failover is possible.
     void awaitHealthy(String release, int pods) {
-        eventually(
-                () -> {
-                    assertThat(
-                                    kubectl(
-                                                    "get pods --no-headers -l app.kubernetes.io/component=database,app.kubernetes.io/instance="
-                                                            + release)
-                                            .lines())
-                            .hasSize(pods)
-                            .allMatch(line -> line.matches("\\S+ +1/1 +Running .*"));
-                    JsonNode members = cluster(release).path("members");
-                    assertThat(members.findValuesAsText("state"))
-                            .hasSize(pods)
-                            .containsOnlyOnce("running")
-                            .isSubsetOf("running", "streaming");
-                    assertThat(members.findValuesAsText("role"))
-                            .contains("leader", pods > 1 ? "quorum_standby" : "leader");
-                });
+        eventually(() -> {
+            assertThat(
+                            kubectl(
+                                            "get pods --no-headers -l app.kubernetes.io/component=database,app.kubernetes.io/instance="
+                                                    + release)
+                                    .lines())
+                    .hasSize(pods)
+                    .allMatch(line -> line.matches("\\S+ +1/1 +Running .*"));
+            JsonNode members = cluster(release).path("members");
+            assertThat(members.findValuesAsString("state"))
+                    .hasSize(pods)
+                    .containsOnlyOnce("running")
+                    .isSubsetOf("running", "streaming");
+            assertThat(members.findValuesAsString("role"))
+                    .contains("leader", pods > 1 ? "quorum_standby" : "leader");
+        });
     }
 
     /// Repeats assertions until they pass.

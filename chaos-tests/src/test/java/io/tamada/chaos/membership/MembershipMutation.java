@@ -95,14 +95,13 @@ enum MembershipMutation {
                         .toList();
         List<ObservedMember> members =
                 facts.members().stream()
-                        .map(
-                                member ->
-                                        new ObservedMember(
-                                                member.member(),
-                                                member.answers() && !isGone(member, nodes),
-                                                member.leads(),
-                                                member.raftIndex(),
-                                                member.knownFor()))
+                        .map(member ->
+                                new ObservedMember(
+                                        member.member(),
+                                        member.answers() && !isGone(member, nodes),
+                                        member.leads(),
+                                        member.raftIndex(),
+                                        member.knownFor()))
                         .toList();
         return MembershipPlanner.plan(
                 new MembershipFacts(
@@ -118,10 +117,9 @@ enum MembershipMutation {
 
     private static boolean isGone(ObservedMember member, List<ObservedNode> nodes) {
         return nodes.stream()
-                .anyMatch(
-                        node ->
-                                node.record().id().value().equals(member.member().name())
-                                        && !node.absence().sources().isEmpty());
+                .anyMatch(node ->
+                        node.record().id().value().equals(member.member().name())
+                                && !node.absence().sources().isEmpty());
     }
 
     private static ObservedNode gone(ObservedNode node, MembershipFacts facts) {

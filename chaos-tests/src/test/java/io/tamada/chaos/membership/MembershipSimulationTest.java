@@ -34,10 +34,9 @@ class MembershipSimulationTest {
         List<Result> results =
                 Stream.concat(REMEMBERED.stream(), LongStream.rangeClosed(1, SEEDS).boxed())
                         .parallel()
-                        .map(
-                                seed ->
-                                        MembershipSimulation.run(
-                                                seed, DAYS, MembershipMutation.NONE, false))
+                        .map(seed ->
+                                MembershipSimulation.run(
+                                        seed, DAYS, MembershipMutation.NONE, false))
                         .toList();
 
         System.out.println(MembershipSimulation.text(results));

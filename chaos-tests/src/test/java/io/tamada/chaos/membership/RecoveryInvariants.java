@@ -55,13 +55,12 @@ final class RecoveryInvariants {
             }
         }
         return world.nodes.stream()
-                .anyMatch(
-                        other ->
-                                other.isRecoveredAfter(cluster)
-                                        && other.runsAgent()
-                                        && world.areLinked(leader, other)
-                                        && (world.locations.areHonest()
-                                                || cluster.records.containsKey(other.id())));
+                .anyMatch(other ->
+                        other.isRecoveredAfter(cluster)
+                                && other.runsAgent()
+                                && world.areLinked(leader, other)
+                                && (world.locations.areHonest()
+                                        || cluster.records.containsKey(other.id())));
     }
 
     /// This is called when a node starts its etcd member on existing data.

@@ -84,10 +84,8 @@ final class SimDiscovery {
                     list(
                             name,
                             listed().stream()
-                                    .filter(
-                                            host ->
-                                                    ((host.hashCode() * 31L + salts[source]) & 2)
-                                                            == 0)
+                                    .filter(host ->
+                                            ((host.hashCode() * 31L + salts[source]) & 2) == 0)
                                     .toList());
             case STALE -> list(name, old);
             case STRANGERS -> list(name, List.of("192.0.2.1", "192.0.2.2", "192.0.2.3"));

@@ -319,12 +319,10 @@ final class SimEtcdCluster {
     /// A connection is five seconds old before etcd counts on it.
     private boolean hasNewConnections(Voter leading) {
         return members.values().stream()
-                .anyMatch(
-                        voter ->
-                                voter != leading
-                                        && !voter.learner
-                                        && world.now() - voter.startedAt
-                                                < 5 * MembershipWorld.SECOND);
+                .anyMatch(voter ->
+                        voter != leading
+                                && !voter.learner
+                                && world.now() - voter.startedAt < 5 * MembershipWorld.SECOND);
     }
 
     EtcdResult<Members> promote(long id) {
@@ -369,12 +367,10 @@ final class SimEtcdCluster {
         boolean sharesSite =
                 world.hasSites
                         && members.values().stream()
-                                .anyMatch(
-                                        it ->
-                                                it != member
-                                                        && !it.learner
-                                                        && Objects.equals(
-                                                                it.node.site, member.node.site));
+                                .anyMatch(it ->
+                                        it != member
+                                                && !it.learner
+                                                && Objects.equals(it.node.site, member.node.site));
         boolean isSpare =
                 member.node.temporary
                         && (member.learner || voters() > MembershipSettings.MIN_VOTERS);

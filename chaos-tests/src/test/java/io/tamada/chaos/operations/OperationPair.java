@@ -12,10 +12,9 @@ record OperationPair(PairCase first, PairCase second) {
 
     static List<OperationPair> all() {
         return OperationCatalog.CASES.stream()
-                .flatMap(
-                        first ->
-                                OperationCatalog.CASES.stream()
-                                        .map(second -> new OperationPair(first, second)))
+                .flatMap(first ->
+                        OperationCatalog.CASES.stream()
+                                .map(second -> new OperationPair(first, second)))
                 .toList();
     }
 

@@ -95,13 +95,10 @@ final class PairRun {
         if (result instanceof Submission.Conflict(String message)) {
             assertThat(storeOf(second).list())
                     .as("the operation that is named in: %s", message)
-                    .anyMatch(
-                            it ->
-                                    !it.state().isFinished()
-                                            && message.contains(
-                                                    "%s (%s,".formatted(it.id(), it.kind()))
-                                            && message.contains(
-                                                    "tamada operation cancel " + it.id()));
+                    .anyMatch(it ->
+                            !it.state().isFinished()
+                                    && message.contains("%s (%s,".formatted(it.id(), it.kind()))
+                                    && message.contains("tamada operation cancel " + it.id()));
         }
         return result;
     }
@@ -196,11 +193,9 @@ final class PairRun {
             ModelRun<?> waiting =
                     stores().flatMap(it -> it.active(_ -> true).stream())
                             .min(
-                                    Comparator.comparing(
-                                            it ->
-                                                    Objects.requireNonNull(
-                                                                    it.operation().currentStep())
-                                                            .timeout()))
+                                    Comparator.comparing(it ->
+                                            Objects.requireNonNull(it.operation().currentStep())
+                                                    .timeout()))
                             .orElseThrow();
             assertThat(timeouts)
                     .as(

@@ -39,9 +39,8 @@ final class ReleasedLocks {
     static boolean exclude(OperationPair pair) {
         return pair.first().equals(pair.second())
                 || HOLDERS.stream()
-                        .anyMatch(
-                                it ->
-                                        pair.first().name().matches(it)
-                                                && pair.second().name().matches(it));
+                        .anyMatch(it ->
+                                pair.first().name().matches(it)
+                                        && pair.second().name().matches(it));
     }
 }

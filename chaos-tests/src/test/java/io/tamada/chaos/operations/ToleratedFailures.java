@@ -51,10 +51,9 @@ final class ToleratedFailures {
 
     static boolean includes(PairCase victim, PairCase cause, String result) {
         return ALL.stream()
-                .anyMatch(
-                        it ->
-                                victim.name().matches(it.victim())
-                                        && cause.name().matches(it.cause())
-                                        && Pattern.compile(it.reason()).matcher(result).find());
+                .anyMatch(it ->
+                        victim.name().matches(it.victim())
+                                && cause.name().matches(it.cause())
+                                && Pattern.compile(it.reason()).matcher(result).find());
     }
 }

@@ -151,37 +151,35 @@ final class RegionAgent implements LoopJournal, PrimaryLink, Poolers {
 
     private List<PeerReport> query(List<Member> members, Duration timeout) {
         return members.stream()
-                .<PeerReport>map(
-                        member -> {
-                            RegionServer server = world.node(member.name().value()).server;
-                            return server.isRunning()
-                                    ? new PeerReport.Answered(
-                                            member.name(),
-                                            server.isPrimary() || server.isPromoting(),
-                                            server.wal.timeline,
-                                            new Lsn(server.wal.end),
-                                            MemberTags.NONE,
-                                            false)
-                                    : new PeerReport.Unreachable(member.name(), "timeout");
-                        })
+                .<PeerReport>map(member -> {
+                    RegionServer server = world.node(member.name().value()).server;
+                    return server.isRunning()
+                            ? new PeerReport.Answered(
+                                    member.name(),
+                                    server.isPrimary() || server.isPromoting(),
+                                    server.wal.timeline,
+                                    new Lsn(server.wal.end),
+                                    MemberTags.NONE,
+                                    false)
+                            : new PeerReport.Unreachable(member.name(), "timeout");
+                })
                 .toList();
     }
 
     private List<FailsafeResponse> requestAcknowledgements(
             FailsafeRequest call, SortedMap<String, String> members, Duration timeout) {
         return members.keySet().stream()
-                .<FailsafeResponse>map(
-                        member -> {
-                            RegionAgent peer = world.node(member).agent;
-                            return peer != null
-                                            && peer.failsafe.requestAcknowledgement(
-                                                            call.leader(), world.now())
-                                                    instanceof
-                                                    FailsafeState.AcknowledgementResult.Accepted(
-                                                            Duration ttl)
-                                    ? new FailsafeResponse.Accepted(member, ttl)
-                                    : new FailsafeResponse.Missing(member, "no acknowledgement");
-                        })
+                .<FailsafeResponse>map(member -> {
+                    RegionAgent peer = world.node(member).agent;
+                    return peer != null
+                                    && peer.failsafe.requestAcknowledgement(
+                                                    call.leader(), world.now())
+                                            instanceof
+                                            FailsafeState.AcknowledgementResult.Accepted(
+                                                    Duration ttl)
+                            ? new FailsafeResponse.Accepted(member, ttl)
+                            : new FailsafeResponse.Missing(member, "no acknowledgement");
+                })
                 .toList();
     }
 

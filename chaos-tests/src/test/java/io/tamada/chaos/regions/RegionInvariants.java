@@ -132,17 +132,16 @@ final class RegionInvariants {
 
     private static boolean knowsItsPromotion(RegionCluster cluster) {
         return cluster.nodes.stream()
-                .anyMatch(
-                        node -> {
-                            Snapshot snapshot = node.agent == null ? null : node.agent.snapshot();
-                            return node.features() != null
-                                    && snapshot != null
-                                    && snapshot.view() != null
-                                    && (cluster.hasEtcd
-                                            || snapshot.config()
-                                                    .json()
-                                                    .equals(cluster.config().json().toString()));
-                        });
+                .anyMatch(node -> {
+                    Snapshot snapshot = node.agent == null ? null : node.agent.snapshot();
+                    return node.features() != null
+                            && snapshot != null
+                            && snapshot.view() != null
+                            && (cluster.hasEtcd
+                                    || snapshot.config()
+                                            .json()
+                                            .equals(cluster.config().json().toString()));
+                });
     }
 
     void etcdChanged(RegionCluster cluster) {
@@ -190,10 +189,9 @@ final class RegionInvariants {
         long primaries = world.nodes().filter(it -> it.server.isPrimary()).count();
         boolean isBusy =
                 Stream.of(world.east, world.west)
-                        .anyMatch(
-                                it ->
-                                        it.active(SwitchOperation.KIND) != null
-                                                || it.active(PromoteOperation.KIND) != null);
+                        .anyMatch(it ->
+                                it.active(SwitchOperation.KIND) != null
+                                        || it.active(PromoteOperation.KIND) != null);
         if (world.hasFollower) {
             return primaries == 2;
         }

@@ -1,6 +1,5 @@
 package io.tamada.chaos.regions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.regions.link.HandoverRequest;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
 
 /// Carries the REST requests of one node. A few requests arrive after their timeout, and a few lose
 /// their responses.

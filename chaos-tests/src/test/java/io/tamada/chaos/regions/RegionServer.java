@@ -348,11 +348,10 @@ final class RegionServer implements PostgresControl {
                         wal = wal.next();
                         control = ControlState.SHUT_DOWN;
                         receivers.stream()
-                                .filter(
-                                        it ->
-                                                it.state == RunState.STANDBY
-                                                        && world.carriesWal(node, it.node)
-                                                        && wal.contains(it.wal))
+                                .filter(it ->
+                                        it.state == RunState.STANDBY
+                                                && world.carriesWal(node, it.node)
+                                                && wal.contains(it.wal))
                                 .forEach(it -> it.wal = wal);
                     } else if (mode != StopMode.IMMEDIATE
                             && control == ControlState.IN_ARCHIVE_RECOVERY) {

@@ -58,10 +58,8 @@ class RegionSimulationTest {
         assertThat(
                         LongStream.concat(
                                         LongStream.of(mistake.seed), LongStream.rangeClosed(1, 300))
-                                .mapToObj(
-                                        seed ->
-                                                RegionSimulation.run(
-                                                        seed, mistake, /* echo= */ false))
+                                .mapToObj(seed ->
+                                        RegionSimulation.run(seed, mistake, /* echo= */ false))
                                 .map(RegionResult::violation)
                                 .anyMatch(it -> it != null && it.startsWith(mistake.symptom)))
                 .isTrue();

@@ -72,7 +72,8 @@ final class RegionWorld implements TimeSource {
                 RegionConfig.parse(
                         """
                         {"ttl": %d, "loop_wait": %d, "retry_timeout": %d, "failsafe_mode": %b, "synchronous_mode": "quorum",
-                         "check_timeline": true, "postgresql": {"use_pg_rewind": true, "use_slots": false}}"""
+                         "check_timeline": true, "postgresql": {"use_pg_rewind": true, "use_slots": false}}\
+                        """
                                 .formatted(
                                         isFast ? 5 : 12,
                                         isFast ? 1 : 3,

@@ -53,13 +53,12 @@ final class CollationSimulationTest {
                             Runnable update =
                                     () ->
                                             world.instances()
-                                                    .forEach(
-                                                            it ->
-                                                                    it.install(
-                                                                            VERSIONS.get(
-                                                                                    random.nextInt(
-                                                                                            VERSIONS
-                                                                                                    .size()))));
+                                                    .forEach(it ->
+                                                            it.install(
+                                                                    VERSIONS.get(
+                                                                            random.nextInt(
+                                                                                    VERSIONS
+                                                                                            .size()))));
                             update.run();
                             for (long at = 30; at < 2_400; at *= 2) {
                                 world.scheduler().after(at * SECOND, update);
@@ -72,14 +71,13 @@ final class CollationSimulationTest {
     /// The seeds of asynchronous clusters with five equal members.
     static LongStream equalStandbys() {
         return LongStream.iterate(1, seed -> seed + 1)
-                .filter(
-                        seed -> {
-                            Options.Cluster drawn =
-                                    Options.draw(new SplittableRandom(seed).split()).cluster();
-                            return drawn.nodes() == 5
-                                    && drawn.tagging() == Tagging.NONE
-                                    && drawn.synchronousMode() == SynchronousMode.OFF;
-                        })
+                .filter(seed -> {
+                    Options.Cluster drawn =
+                            Options.draw(new SplittableRandom(seed).split()).cluster();
+                    return drawn.nodes() == 5
+                            && drawn.tagging() == Tagging.NONE
+                            && drawn.synchronousMode() == SynchronousMode.OFF;
+                })
                 .limit(3);
     }
 

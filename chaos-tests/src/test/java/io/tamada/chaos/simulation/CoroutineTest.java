@@ -14,13 +14,12 @@ final class CoroutineTest {
     @Test
     void codeIsLeftAndEnteredAgainWhereItStood() {
         Coroutine coroutine =
-                new Coroutine(
-                        () -> {
-                            for (int i = 0; i < 2; i++) {
-                                seen.add("step " + i);
-                                deeper();
-                            }
-                        });
+                new Coroutine(() -> {
+                    for (int i = 0; i < 2; i++) {
+                        seen.add("step " + i);
+                        deeper();
+                    }
+                });
         coroutine.resume();
         seen.add("outside");
         coroutine.resume();
@@ -37,11 +36,10 @@ final class CoroutineTest {
     @Test
     void whatTheBodyThrowsComesOutOfResume() {
         Coroutine coroutine =
-                new Coroutine(
-                        () -> {
-                            Coroutine.suspend();
-                            throw new IllegalStateException("broken");
-                        });
+                new Coroutine(() -> {
+                    Coroutine.suspend();
+                    throw new IllegalStateException("broken");
+                });
         coroutine.resume();
         assertThatThrownBy(coroutine::resume).hasMessage("broken");
         assertThat(coroutine.hasEnded()).isTrue();

@@ -72,10 +72,9 @@ final class FailsafeOverrideSimulationTest {
                                         () ->
                                                 writers.add(
                                                         cluster.others().stream()
-                                                                .filter(
-                                                                        node ->
-                                                                                node.instance()
-                                                                                        .acceptsWrites())
+                                                                .filter(node ->
+                                                                        node.instance()
+                                                                                .acceptsWrites())
                                                                 .count())));
 
         assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();

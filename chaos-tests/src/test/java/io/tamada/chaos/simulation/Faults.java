@@ -278,12 +278,11 @@ final class Faults {
             }
             IntStream.rangeClosed(0, world.network().etcd())
                     .filter(other -> site.stream().noneMatch(it -> it.index() == other))
-                    .forEach(
-                            other -> {
-                                world.network().cut(node.index(), other);
-                                world.network().cut(other, node.index());
-                                later(lasts, () -> world.network().heal(node.index(), other));
-                            });
+                    .forEach(other -> {
+                        world.network().cut(node.index(), other);
+                        world.network().cut(other, node.index());
+                        later(lasts, () -> world.network().heal(node.index(), other));
+                    });
         }
     }
 

@@ -43,13 +43,14 @@ record JsonSettings(
 
     String json(boolean fastFailover) {
         return """
-               {"ttl":%d,"loop_wait":%d,"retry_timeout":%d,"maximum_lag_on_failover":%d,\
-               "primary_start_timeout":%d,"check_timeline":%b,"pause":%b,"failsafe_mode":%b,\
-               "tamada":{"rejoin_patience":%d%s%s%s%s},\
-               "synchronous_mode":"%s","synchronous_mode_strict":%b,%s\
-               "member_slots_ttl":%d,"slots":{"%s":{"type":"physical"}},\
-               "postgresql":{"use_pg_rewind":true,"use_slots":%b,\
-               "remove_data_directory_on_rewind_failure":%b}}"""
+        {"ttl":%d,"loop_wait":%d,"retry_timeout":%d,"maximum_lag_on_failover":%d,\
+        "primary_start_timeout":%d,"check_timeline":%b,"pause":%b,"failsafe_mode":%b,\
+        "tamada":{"rejoin_patience":%d%s%s%s%s},\
+        "synchronous_mode":"%s","synchronous_mode_strict":%b,%s\
+        "member_slots_ttl":%d,"slots":{"%s":{"type":"physical"}},\
+        "postgresql":{"use_pg_rewind":true,"use_slots":%b,\
+        "remove_data_directory_on_rewind_failure":%b}}\
+        """
                 .formatted(
                         timing.ttl().toSeconds(),
                         timing.loopWait().toSeconds(),

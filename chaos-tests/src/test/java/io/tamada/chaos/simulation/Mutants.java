@@ -160,20 +160,18 @@ final class Mutants {
         }
         return (members, timeout) ->
                 real.query(members, timeout).stream()
-                        .map(
-                                report ->
-                                        report instanceof PeerReport.Answered peer
-                                                        && !world.sites()
-                                                                .isPreferred(
-                                                                        world.node(peer.name()))
-                                                ? new PeerReport.Answered(
-                                                        peer.name(),
-                                                        peer.runsAsPrimary(),
-                                                        peer.timeline(),
-                                                        new Lsn(1),
-                                                        peer.tags(),
-                                                        peer.watchdogFailed())
-                                                : report)
+                        .map(report ->
+                                report instanceof PeerReport.Answered peer
+                                                && !world.sites()
+                                                        .isPreferred(world.node(peer.name()))
+                                        ? new PeerReport.Answered(
+                                                peer.name(),
+                                                peer.runsAsPrimary(),
+                                                peer.timeline(),
+                                                new Lsn(1),
+                                                peer.tags(),
+                                                peer.watchdogFailed())
+                                        : report)
                         .toList();
     }
 

@@ -23,10 +23,9 @@ final class OperatorSimulationTest {
     static Stream<Arguments> deletions() {
         return Stream.of(FaultKind.values())
                 .filter(fault -> fault.name().matches(DELETIONS))
-                .flatMap(
-                        fault ->
-                                IntStream.rangeClosed(1, SEEDS)
-                                        .mapToObj(seed -> Arguments.of(fault, seed)));
+                .flatMap(fault ->
+                        IntStream.rangeClosed(1, SEEDS)
+                                .mapToObj(seed -> Arguments.of(fault, seed)));
     }
 
     /// The primary writes the key again; nobody else takes its place, and clients notice nothing.
@@ -47,10 +46,9 @@ final class OperatorSimulationTest {
                         FaultKind.REQUEST_WITHDRAWN,
                         FaultKind.RESTART_ORDERED,
                         FaultKind.REINITIALIZE_ORDERED)
-                .flatMap(
-                        fault ->
-                                IntStream.rangeClosed(1, SEEDS)
-                                        .mapToObj(seed -> Arguments.of(fault, seed)));
+                .flatMap(fault ->
+                        IntStream.rangeClosed(1, SEEDS)
+                                .mapToObj(seed -> Arguments.of(fault, seed)));
     }
 
     /// In every mode, asynchronous too.

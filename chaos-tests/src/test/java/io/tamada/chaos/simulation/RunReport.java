@@ -53,6 +53,7 @@ final class RunReport {
 
     /// How often a cluster has become whole in the middle of a run.
     long lulls;
+
     final Map<FaultKind, Long> faults = new EnumMap<>(FaultKind.class);
     final Map<Excuse, Long> overlaps = new EnumMap<>(Excuse.class);
     final Map<Excuse, Long> longestExcuses = new EnumMap<>(Excuse.class);
@@ -169,17 +170,16 @@ final class RunReport {
                 text,
                 "excused",
                 acknowledgedWhileExcused + " transactions acknowledged beyond the lease");
-        longestExcuses.forEach(
-                (excuse, nanos) ->
-                        line(
-                                text,
-                                "",
-                                excuse
-                                        + ": at most "
-                                        + Trace.seconds(nanos)
-                                        + " s, beside another writer "
-                                        + overlaps.getOrDefault(excuse, 0L)
-                                        + " times"));
+        longestExcuses.forEach((excuse, nanos) ->
+                line(
+                        text,
+                        "",
+                        excuse
+                                + ": at most "
+                                + Trace.seconds(nanos)
+                                + " s, beside another writer "
+                                + overlaps.getOrDefault(excuse, 0L)
+                                + " times"));
         line(
                 text,
                 "by consent",

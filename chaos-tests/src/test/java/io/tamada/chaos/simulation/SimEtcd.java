@@ -158,12 +158,11 @@ public final class SimEtcd {
         keys.clear();
         keys.putAll(snapshot.keys);
         leases.clear();
-        snapshot.leaseTtls.forEach(
-                (id, ttlSeconds) -> {
-                    Lease lease = new Lease(ttlSeconds);
-                    refresh(lease);
-                    leases.put(id, lease);
-                });
+        snapshot.leaseTtls.forEach((id, ttlSeconds) -> {
+            Lease lease = new Lease(ttlSeconds);
+            refresh(lease);
+            leases.put(id, lease);
+        });
         deposed = null;
         revision = snapshot.revision;
         announce(changed);

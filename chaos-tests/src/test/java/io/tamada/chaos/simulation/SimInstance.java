@@ -306,14 +306,13 @@ final class SimInstance {
             slots.computeIfPresent(
                     follower.slotName, (_, kept) -> Math.max(kept, follower.flushedLsn));
         }
-        slots.forEach(
-                (slot, kept) -> {
-                    boolean active = false;
-                    for (SimInstance follower : followers()) {
-                        active |= follower.slotName.equals(slot);
-                    }
-                    slotStates.add(new ServerStatus.SlotState(slot, true, active, new Lsn(kept)));
-                });
+        slots.forEach((slot, kept) -> {
+            boolean active = false;
+            for (SimInstance follower : followers()) {
+                active |= follower.slotName.equals(slot);
+            }
+            slotStates.add(new ServerStatus.SlotState(slot, true, active, new Lsn(kept)));
+        });
         Lsn position = new Lsn(flushedLsn);
         return new ServerStatus(
                 askedAt,
@@ -742,12 +741,9 @@ final class SimInstance {
 
     /// Moves slots that nobody uses here to where others say that they are; never back.
     void advanceSlots(SortedMap<String, Lsn> positions) {
-        positions.forEach(
-                (slot, position) ->
-                        slots.computeIfPresent(
-                                slot,
-                                (_, kept) ->
-                                        Math.max(kept, Math.min(position.value(), flushedLsn))));
+        positions.forEach((slot, position) ->
+                slots.computeIfPresent(
+                        slot, (_, kept) -> Math.max(kept, Math.min(position.value(), flushedLsn))));
     }
 
     boolean hasSlot(String slot) {

@@ -34,6 +34,7 @@ final class SimLedger {
 
     /// What the record said when somebody deleted it by hand; null when there is one, or was none.
     private @Nullable Bytes deletedSync;
+
     private int transactions;
     private boolean recorded;
     private boolean open = true;
@@ -69,13 +70,12 @@ final class SimLedger {
     /// it does.
     void attach(Node node) {
         SimInstance instance = node.instance();
-        instance.onChange(
-                () -> {
-                    if (instance.acceptsWrites() && writingRun[node.index()] != instance.run()) {
-                        writingRun[node.index()] = instance.run();
-                        write(node, instance.run());
-                    }
-                });
+        instance.onChange(() -> {
+            if (instance.acceptsWrites() && writingRun[node.index()] != instance.run()) {
+                writingRun[node.index()] = instance.run();
+                write(node, instance.run());
+            }
+        });
     }
 
     private void write(Node node, long life) {

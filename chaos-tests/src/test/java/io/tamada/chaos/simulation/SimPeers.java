@@ -33,6 +33,7 @@ final class SimPeers implements PeerProbe {
     }
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<PeerReport> query(List<Member> members, Duration timeout) {
         agent.stallMaybe();
         if (members.isEmpty()) {

@@ -34,6 +34,7 @@ final class SimPostgres implements PostgresControl {
 
     /// As long as the agent waits for a server to be promoted.
     private static final long PROMOTION_TIMEOUT = 60_000 * MILLI;
+
     private static final long PROMOTION_POLL_INTERVAL = 100 * MILLI;
 
     private final SimWorld world;

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class SimPrimaryLink implements PrimaryLink {
 
     private static final long MILLI = 1_000_000;
+
     /// The model polls half as often as heartbeats are sent, which detects a failure at the same
     /// time after the last response, and halves the events.
     private static final long POLL_INTERVAL = 177 * MILLI;

@@ -216,12 +216,10 @@ final class SimWorld {
         var leader = etcd.peek(key);
         return leader != null
                 && nodes.stream()
-                        .allMatch(
-                                node ->
-                                        node.agent() != null
-                                                && node.agent().seenRevision() > revision
-                                                && node.agent().seenRevision()
-                                                        >= leader.modRevision());
+                        .allMatch(node ->
+                                node.agent() != null
+                                        && node.agent().seenRevision() > revision
+                                        && node.agent().seenRevision() >= leader.modRevision());
     }
 
     /// What the operator's manual says for a restored etcd without a primary: the members that the

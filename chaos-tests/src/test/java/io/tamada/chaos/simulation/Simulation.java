@@ -193,12 +193,11 @@ final class Simulation {
     private void watch() {
         ClusterKeys keys = new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE);
         world.etcd()
-                .watch(
-                        changes -> {
-                            for (SimEtcd.Change change : changes) {
-                                announce(keys, change);
-                            }
-                        });
+                .watch(changes -> {
+                    for (SimEtcd.Change change : changes) {
+                        announce(keys, change);
+                    }
+                });
     }
 
     /// Who is woken by a change is everybody, but for a member by what it has said itself: one

@@ -115,11 +115,9 @@ final class SimulationTest {
     /// `SiteSimulationTest` finds the others, which show only in an undisturbed switchover.
     static Stream<Mutation> mistakesThatFaultsShow() {
         return Stream.of(Mutation.values())
-                .filter(
-                        it ->
-                                it != Mutation.NONE
-                                        && !it.symptoms()
-                                                .contains(Violation.Kind.LEADER_IN_WORSE_SITE));
+                .filter(it ->
+                        it != Mutation.NONE
+                                && !it.symptoms().contains(Violation.Kind.LEADER_IN_WORSE_SITE));
     }
 
     private static boolean shows(Simulation.Result result, Mutation mutation) {

@@ -79,25 +79,21 @@ final class SiteSimulationTest {
 
     private static Stream<Simulation.Result> switchovers(Mutation mutation) {
         return LongStream.rangeClosed(1, SCRIPTED_SEEDS)
-                .mapToObj(
-                        seed ->
-                                Simulation.runScripted(
-                                        seed,
-                                        options -> options.withSites().quiet(),
-                                        mutation,
-                                        world -> {
-                                            if (world.options().cluster().tagging()
-                                                    == Tagging.NONE) {
-                                                world.scheduler()
-                                                        .after(
-                                                                200 * SECOND,
-                                                                () -> switchOver(world, true));
-                                                world.scheduler()
-                                                        .after(
-                                                                400 * SECOND,
-                                                                () -> switchOver(world, false));
-                                            }
-                                        }));
+                .mapToObj(seed ->
+                        Simulation.runScripted(
+                                seed,
+                                options -> options.withSites().quiet(),
+                                mutation,
+                                world -> {
+                                    if (world.options().cluster().tagging() == Tagging.NONE) {
+                                        world.scheduler()
+                                                .after(200 * SECOND, () -> switchOver(world, true));
+                                        world.scheduler()
+                                                .after(
+                                                        400 * SECOND,
+                                                        () -> switchOver(world, false));
+                                    }
+                                }));
     }
 
     /// Requests a switchover, and checks later that the site of the new primary is the best one.
@@ -106,13 +102,12 @@ final class SiteSimulationTest {
         Node primary = primary(world);
         List<Node> eligible =
                 world.nodes().stream()
-                        .filter(
-                                it ->
-                                        it != primary
-                                                && (!world.settings().synchronous().isOn()
-                                                        || primary.instance()
-                                                                .synchronous()
-                                                                .waitsFor(it.instance())))
+                        .filter(it ->
+                                it != primary
+                                        && (!world.settings().synchronous().isOn()
+                                                || primary.instance()
+                                                        .synchronous()
+                                                        .waitsFor(it.instance())))
                         .toList();
         String requested =
                 namesSite

@@ -1,6 +1,5 @@
 package io.tamada.chaos.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.codec.TakeoverCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /// Checks fast failover. A deposed primary may run until its deadline, but from the moment of the
 /// takeover it must be unable to acknowledge a synchronous commit.
@@ -32,11 +32,10 @@ final class TakeoverInvariants {
     TakeoverInvariants(SimWorld world) {
         this.world = world;
         world.etcd()
-                .watch(
-                        changes -> {
-                            noteChanges(changes);
-                            changes.forEach(this::notePledge);
-                        });
+                .watch(changes -> {
+                    noteChanges(changes);
+                    changes.forEach(this::notePledge);
+                });
     }
 
     /// Whether this member was deposed less than one ttl ago.
@@ -92,19 +91,21 @@ final class TakeoverInvariants {
         world.touchAfter(Duration.ofNanos(world.longestTtlNanos()));
         world.report().takeovers++;
         JsonNode listed = ApiJson.parse(sync.before() == null ? "{}" : sync.before().text());
-        List<String> standbys = List.of(listed.path("sync_standby").asText().split(",", -1));
+        List<String> standbys = List.of(listed.path("sync_standby").asString("").split(",", -1));
         List<Node> pledged =
                 world.nodes().stream()
                         .filter(it -> standbys.contains(it.name()) && isDetached(it))
                         .toList();
-        if (pledged.size() <= listed.path("quorum").asInt()) {
+        if (pledged.size() <= listed.path("quorum").asInt(0)) {
             world.violation(
                     Violation.Kind.TAKEOVER_WITHOUT_PLEDGES,
                     "%s is deposed with %d pledges under %s"
                             .formatted(former.name(), pledged.size(), listed));
         }
         String successor =
-                ApiJson.parse(Objects.requireNonNull(sync.after()).text()).path("leader").asText();
+                ApiJson.parse(Objects.requireNonNull(sync.after()).text())
+                        .path("leader")
+                        .asString("");
         if (pledged.stream().noneMatch(it -> it.name().equals(successor))) {
             world.violation(
                     Violation.Kind.DEPOSED_PRIMARY_ELIGIBLE, "the sync key names " + successor);
@@ -114,7 +115,7 @@ final class TakeoverInvariants {
                 pledges.entrySet().stream()
                         .filter(it -> !it.getKey().equals(successor) && it.getValue() <= position)
                         .count();
-        if (notAhead < listed.path("quorum").asInt()) {
+        if (notAhead < listed.path("quorum").asInt(0)) {
             world.violation(
                     Violation.Kind.TAKEOVER_WITHOUT_PLEDGES,
                     "%s takes over at %d with the pledges %s"

@@ -103,7 +103,7 @@ final class TakeoverMutants implements EtcdKv {
         if (mutation == Mutation.LEADER_KEY_REPLACED
                 && writes.getFirst() instanceof Txn.Op.Delete(Bytes leader)
                 && writes.getLast() instanceof Txn.Op.Put sync) {
-            String self = ApiJson.parse(sync.value().text()).path("leader").asText();
+            String self = ApiJson.parse(sync.value().text()).path("leader").asString("");
             writes.set(0, new Txn.Op.Put(leader, Bytes.utf8(self), ownLease));
         }
         if (mutation == Mutation.SYNC_NOT_REPLACED && lastSync != null) {

@@ -81,6 +81,7 @@ record Load(String script, String evidence) {
         machine.peek(
                 """
                 runuser -u postgres -- psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-                    WHERE application_name = 'pgbench'\"""");
+                    WHERE application_name = 'pgbench'\"\
+                """);
     }
 }

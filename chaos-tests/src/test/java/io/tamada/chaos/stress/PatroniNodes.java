@@ -55,26 +55,26 @@ record PatroniNodes(Path sources) implements Contender {
                         .map(entry -> "%s: '%s'".formatted(entry.getKey(), entry.getValue()))
                         .collect(joining(", "));
         return """
-                scope: main
-                name: %1$s
-                etcd3: {hosts: '%3$s'}
-                restapi: {listen: '0.0.0.0:8008', connect_address: '%2$s:8008'}
-                bootstrap:
-                  initdb: [data-checksums]
-                  dcs:
-                    postgresql:
-                      use_pg_rewind: true
-                      parameters: {%4$s}
-                      pg_hba: [local all all peer, host all all all scram-sha-256, host replication all all scram-sha-256]
-                postgresql:
-                  listen: 0.0.0.0:5432
-                  connect_address: %2$s:5432
-                  data_dir: /var/lib/postgresql/patroni
-                  bin_dir: /usr/lib/postgresql/15/bin
-                  authentication:
-                    superuser: {username: postgres, password: %5$s}
-                    replication: {username: replicator, password: %5$s}
-                """
+        scope: main
+        name: %1$s
+        etcd3: {hosts: '%3$s'}
+        restapi: {listen: '0.0.0.0:8008', connect_address: '%2$s:8008'}
+        bootstrap:
+          initdb: [data-checksums]
+          dcs:
+            postgresql:
+              use_pg_rewind: true
+              parameters: {%4$s}
+              pg_hba: [local all all peer, host all all all scram-sha-256, host replication all all scram-sha-256]
+        postgresql:
+          listen: 0.0.0.0:5432
+          connect_address: %2$s:5432
+          data_dir: /var/lib/postgresql/patroni
+          bin_dir: /usr/lib/postgresql/15/bin
+          authentication:
+            superuser: {username: postgres, password: %5$s}
+            replication: {username: replicator, password: %5$s}
+        """
                 .formatted(
                         machine.run("hostname").strip(),
                         machine.address(),

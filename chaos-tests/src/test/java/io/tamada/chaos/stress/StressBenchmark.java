@@ -86,11 +86,8 @@ public final class StressBenchmark {
         // failover.
         List<String> stresses =
                 selected.stream()
-                        .filter(
-                                it ->
-                                        it.equals("power-off")
-                                                ? machines > 1
-                                                : !name.equals("earlier-3"))
+                        .filter(it ->
+                                it.equals("power-off") ? machines > 1 : !name.equals("earlier-3"))
                         .toList();
         if (stresses.isEmpty()) {
             return;

@@ -99,13 +99,12 @@ final class StressedCluster implements AutoCloseable {
     }
 
     Outages under(Load load, Duration length) {
-        return observe(
-                () -> {
-                    load.start(primary());
-                    Await.pause(length);
-                    System.out.println("  " + load.describe(primary()));
-                    load.stop(primary());
-                });
+        return observe(() -> {
+            load.start(primary());
+            Await.pause(length);
+            System.out.println("  " + load.describe(primary()));
+            load.stop(primary());
+        });
     }
 
     Outages stall(Duration length) {
@@ -135,7 +134,8 @@ final class StressedCluster implements AutoCloseable {
                         ask() { runuser -u postgres -- psql -Atc "$1"; }
                         [ "$(ask 'SELECT status FROM pg_stat_wal_receiver')" != streaming ] || %s
                         ask "SELECT 'standbys: ' || count(*) FROM pg_stat_replication
-                            WHERE state = 'streaming' HAVING NOT pg_is_in_recovery()\""""
+                            WHERE state = 'streaming' HAVING NOT pg_is_in_recovery()\"\
+                        """
                                 .formatted(contender.switchBack()),
                         "standbys: " + (machines.size() - 1));
         if (machines.size() > 1) {

@@ -1,24 +1,22 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.config.YamlDocument;
 import io.tamada.config.YamlText;
+import io.tamada.platform.json.Json;
 import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Applies the changes that options or a file describe to a dynamic configuration.
 final class ConfigEdit {
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /// The sections whose keys may contain dots.
     private static final Pattern PARAMETERS =
@@ -49,11 +47,12 @@ final class ConfigEdit {
     /// Converts through JSON text, so that equal numbers become equal nodes whatever their source.
     private static JsonNode asStored(@Nullable Object value) {
         try {
-            ObjectNode wrapped = JsonBody.parse("{\"v\":" + MAPPER.writeValueAsString(value) + "}");
+            ObjectNode wrapped =
+                    JsonBody.parse("{\"v\":" + Json.MAPPER.writeValueAsString(value) + "}");
             if (wrapped != null) {
                 return wrapped.get("v");
             }
-        } catch (JsonProcessingException impossible) {
+        } catch (JacksonException impossible) {
             throw new IllegalStateException(impossible);
         }
         throw new IllegalStateException("serialized JSON could not be parsed again");
@@ -88,7 +87,7 @@ final class ConfigEdit {
             String value = pair.substring(equals + 1);
             // YAML 1.1 would read a time of day such as 22:30 as a number in base 60.
             boolean isTime = path.getLast().equals("time") && value.strip().matches("\\d+(:\\d+)+");
-            set(changed, path, isTime ? TextNode.valueOf(value.strip()) : node(value, pair));
+            set(changed, path, isTime ? StringNode.valueOf(value.strip()) : node(value, pair));
         }
         return changed;
     }
@@ -113,6 +112,6 @@ final class ConfigEdit {
 
     /// Formats the document as `show-config` does.
     static String text(ObjectNode document) {
-        return YamlText.block(MAPPER.convertValue(document, Object.class));
+        return YamlText.block(Json.MAPPER.convertValue(document, Object.class));
     }
 }

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.ServerConfigCheck;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.UnknownKeys;
@@ -24,6 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Validates a dynamic configuration as the REST API does before it stores one. If this machine
 /// runs PostgreSQL, the parameters are checked against that server.

@@ -60,12 +60,10 @@ enum Drill {
         }
         if (this != RESTART
                 && view.members().stream()
-                        .noneMatch(
-                                member ->
-                                        MemberHealth.couldTakeOver(view, member)
-                                                && SyncRace.whyForbidden(
-                                                                member.name(), config, view)
-                                                        == null)) {
+                        .noneMatch(member ->
+                                MemberHealth.couldTakeOver(view, member)
+                                        && SyncRace.whyForbidden(member.name(), config, view)
+                                                == null)) {
             return "no standby is eligible to become the leader";
         }
         if (this == SWITCHOVER || this == RESTART) {

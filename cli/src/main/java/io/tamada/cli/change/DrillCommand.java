@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.run.SingleAgentCheck;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
@@ -41,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /// Disrupts the leader while test clients write, and reports what these clients observed.
 @GroupedAs(parent = "cluster", name = "drill")
@@ -173,7 +173,7 @@ public final class DrillCommand extends ControlCommand {
                                 .formatted(member.name(), start.summary()));
             }
             if (drill == Drill.NODE
-                    && status.at("/tamada/watchdog/state").asText().equals("armed")) {
+                    && status.at("/tamada/watchdog/state").asString("").equals("armed")) {
                 throw new CommandException(
                         1, "the drill `node` is refused: the watchdog would reset the machine");
             }
@@ -254,9 +254,8 @@ public final class DrillCommand extends ControlCommand {
         while (!deadline.hasPassed() && WatchOptions.slept(POLL_INTERVAL_SECONDS)) {
             ClusterView now = place.refresh();
             if (place.view().members().stream()
-                    .allMatch(
-                            member ->
-                                    MemberHealth.problem(now, now.member(member.name())) == null)) {
+                    .allMatch(member ->
+                            MemberHealth.problem(now, now.member(member.name())) == null)) {
                 return true;
             }
         }

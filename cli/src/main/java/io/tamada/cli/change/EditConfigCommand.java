@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.cli.editor.Editor;
 import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
@@ -32,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Changes the dynamic configuration, by options, a file, or an editor.
 @GroupedAs(parent = "config", name = "edit")

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ClusterArgument;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
@@ -26,6 +25,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Turns maintenance mode on and off.
 public abstract class PauseCommand extends ControlCommand {

@@ -1,6 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.GroupedAs;
@@ -18,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Re-clones standbys.
 @GroupedAs(parent = "node", name = "reinit")
@@ -152,6 +152,6 @@ public final class ReinitCommand extends ControlCommand {
         ObjectNode status = answer.json();
         return answer.status() != 0
                 && status != null
-                && !UNDER_WAY_STATES.contains(status.path("state").asText());
+                && !UNDER_WAY_STATES.contains(status.path("state").asString(""));
     }
 }

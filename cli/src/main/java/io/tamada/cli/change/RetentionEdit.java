@@ -1,7 +1,5 @@
 package io.tamada.cli.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.platform.settings.RetentionSetting;
@@ -11,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What `tamada config edit` adds to a change of a retention period. An operator who applies a
 /// short period with an unambiguous unit confirms it.
@@ -36,7 +36,7 @@ record RetentionEdit(ObjectNode document, List<String> messages, List<String> wa
                     section.remove(confirmation.name());
                     if (time != null
                             && RetentionSetting.needsConfirmation(time)
-                            && !RetentionSetting.isAmbiguous(written.asText())) {
+                            && !RetentionSetting.isAmbiguous(written.asString(""))) {
                         section.set(confirmation.name(), written);
                     }
                 }

@@ -1,6 +1,5 @@
 package io.tamada.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -48,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /// Runs all checks that are possible from this machine. The exit code is 1 if any check fails.
 @Unaudited

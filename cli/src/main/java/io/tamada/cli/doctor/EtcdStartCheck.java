@@ -1,9 +1,9 @@
 package io.tamada.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.membership.MembershipRule;
 import io.tamada.features.api.Diagnosis;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Reports a node that does not start its etcd member, because etcd may have been recovered on
 /// another node, or the only node's etcd that cannot start.
@@ -15,8 +15,8 @@ record EtcdStartCheck(Diagnosis diagnosis) {
             return;
         }
         JsonNode rule = cluster.path("membership").path("rule");
-        String code = rule.path("code").asText();
-        String because = rule.path("because").asText();
+        String code = rule.path("code").asString("");
+        String because = rule.path("because").asString("");
         String override =
                 "make sure that it is powered off, and run on %s: tamada node recover-etcd"
                         .formatted(member);

@@ -10,8 +10,8 @@ import io.tamada.rest.status.FeatureReport;
 import io.tamada.rest.status.FeatureReport.FeatureCheck;
 import io.tamada.rest.status.FeatureReport.FeatureList;
 import io.tamada.rest.status.FeatureReport.FeatureState;
-import java.io.IOException;
 import java.util.List;
+import tools.jackson.core.JacksonException;
 
 /// Reports the health of each member's features, and the checks that the features contribute.
 final class FeatureChecks {
@@ -54,7 +54,7 @@ final class FeatureChecks {
                             ? ApiJson.MAPPER.readValue(answer.text(), FeatureList.class)
                             : null;
             return list == null || list.features() == null ? List.of() : list.features();
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             return List.of();
         }
     }

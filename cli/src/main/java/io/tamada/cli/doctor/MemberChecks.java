@@ -1,6 +1,5 @@
 package io.tamada.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.PatroniMember;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Checks a cluster, based on the keys in etcd and the responses of its members.
 ///
@@ -71,12 +71,11 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
                     "the members that run Tamada ignore the setting; remove it with tamada config edit");
         }
         wrong.addAll(UnknownKeys.in(config.json()));
-        wrong.forEach(
-                error ->
-                        diagnosis.warn(
-                                "dynamic configuration",
-                                error,
-                                "the setting does not take effect as written; correct it with tamada config edit"));
+        wrong.forEach(error ->
+                diagnosis.warn(
+                        "dynamic configuration",
+                        error,
+                        "the setting does not take effect as written; correct it with tamada config edit"));
         LeaseTiming timing =
                 config.timing(
                         view.members().stream().allMatch(Member::isTamada)
@@ -193,7 +192,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         boolean agreed = true;
         for (Map.Entry<String, MemberReport> member : reported.entrySet()) {
             JsonNode why = member.getValue().why();
-            String other = why == null ? leader : why.path("leader").asText();
+            String other = why == null ? leader : why.path("leader").asString("");
             if (!other.equals(leader)) {
                 agreed = false;
                 diagnosis.fail(
@@ -211,11 +210,9 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         }
         boolean anyNext =
                 reported.entrySet().stream()
-                        .anyMatch(
-                                member ->
-                                        !member.getKey().equals(leader)
-                                                && canBeNext(
-                                                        view, member.getKey(), member.getValue()));
+                        .anyMatch(member ->
+                                !member.getKey().equals(leader)
+                                        && canBeNext(view, member.getKey(), member.getValue()));
         if (!anyNext) {
             diagnosis.warn(
                     "successor",
@@ -239,15 +236,14 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     void absent(
             ClusterView view, List<LeaderTerm> terms, @Nullable EtcdMembership etcd, Instant now) {
         AbsentMembers.of(view, terms, now)
-                .forEach(
-                        (name, left) ->
-                                diagnosis.warn(
-                                        name,
-                                        "its agent is stopped or cannot reach etcd (" + left + ")",
-                                        etcd != null && etcd.isMachineRunning(name)
-                                                ? EtcdVotes.MACHINE_RUNS
-                                                : "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada node remove "
-                                                        + name));
+                .forEach((name, left) ->
+                        diagnosis.warn(
+                                name,
+                                "its agent is stopped or cannot reach etcd (" + left + ")",
+                                etcd != null && etcd.isMachineRunning(name)
+                                        ? EtcdVotes.MACHINE_RUNS
+                                        : "start its agent, or read its log if it is running; if the member is permanently lost, run: tamada node remove "
+                                                + name));
     }
 
     void witness(String name, MemberReport reported) {
@@ -273,21 +269,23 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
                             + " restart the service");
             return;
         }
-        String state = status.path("state").asText();
+        String state = status.path("state").asString("");
         boolean leads = view.leader() != null && view.leader().name().value().equals(name);
         Member published = view.member(name);
         // The member's own response is used if etcd does not have the state.
         String replication =
                 published == null || published.replicationState() == null
-                        ? status.path("replication_state").asText(null)
+                        ? status.path("replication_state").asString(null)
                         : published.replicationState();
-        String rejoin = status.at("/tamada/rejoin/reason").asText();
+        String rejoin = status.at("/tamada/rejoin/reason").asString("");
         String cause = rejoin.isEmpty() ? "" : " (" + rejoin + ")";
         if (change != null && change.inTransition().contains(name)) {
             diagnosis.ok(name, "is waiting for the " + change.kind().label() + " to finish");
         } else if (!state.equals("running") && !state.equals("streaming")) {
             String decided =
-                    reported.why() == null ? "" : reported.why().at("/decision/because").asText();
+                    reported.why() == null
+                            ? ""
+                            : reported.why().at("/decision/because").asString("");
             diagnosis.fail(
                     name,
                     "the state of PostgreSQL is "
@@ -299,7 +297,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         } else if (status.path("tamada").has("login_failure")) {
             diagnosis.fail(
                     name,
-                    "every new login fails: " + status.at("/tamada/login_failure").asText(),
+                    "every new login fails: " + status.at("/tamada/login_failure").asString(""),
                     "see the PostgreSQL log of this member");
         } else if (!leads && !"streaming".equals(replication) && view.leader() != null) {
             diagnosis.warn(
@@ -310,7 +308,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
             String standby = "streaming".equals(replication) ? "is streaming" : "is running";
             diagnosis.ok(name, leads ? "is the leader" : standby);
         }
-        if (status.path("pending_restart").asBoolean()) {
+        if (status.path("pending_restart").asBoolean(false)) {
             diagnosis.warn(
                     name,
                     "a parameter change is pending a restart",
@@ -318,8 +316,8 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         }
         JsonNode guard = status.at("/tamada/guard");
         JsonNode watchdog = status.at("/tamada/watchdog");
-        layer(name, "guard", guard, watchdog.path("state").asText());
-        layer(name, "watchdog", watchdog, guard.path("state").asText());
+        layer(name, "guard", guard, watchdog.path("state").asString(""));
+        layer(name, "watchdog", watchdog, guard.path("state").asString(""));
         storage(name, status.at("/tamada/storage"));
         long walFree = status.at("/tamada/storage/wal_free_bytes").asLong(-1);
         status.at("/tamada/slots").forEach(slot -> slot(name, slot, walFree));
@@ -329,14 +327,14 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     /// @param other the state of the other fencing layer. Either layer is sufficient to fence a
     ///     primary.
     private void layer(String member, String layer, JsonNode reported, String other) {
-        String state = reported.path("state").asText();
+        String state = reported.path("state").asString("");
         String about = member + ", " + layer;
         if (reported.isMissingNode() || state.equals("off")) {
             return;
         }
         if (state.equals("unavailable") || state.equals("fired")) {
-            String text = state + ": " + reported.path("reason").asText("no reason given");
-            boolean required = reported.path("mode").asText().equals("required");
+            String text = state + ": " + reported.path("reason").asString("no reason given");
+            boolean required = reported.path("mode").asString("").equals("required");
             if (required || state.equals("fired")) {
                 diagnosis.fail(about, text, "this member cannot be the leader until this is fixed");
             } else if (other.equals("ready") || other.equals("armed")) {
@@ -364,7 +362,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
         if (reported.has("trouble")) {
             diagnosis.fail(
                     member + ", storage",
-                    reported.path("trouble").asText(),
+                    reported.path("trouble").asString(""),
                     "free disk space or repair the disk; a primary with failed storage steps down");
         }
         freeSpace(member + ", data", reported.path("free_bytes"), reported.path("total_bytes"));
@@ -375,11 +373,11 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     }
 
     private void freeSpace(String about, JsonNode free, JsonNode total) {
-        if (free.asLong(-1) < 0 || total.asLong() <= 0) {
+        if (free.asLong(-1) < 0 || total.asLong(0) <= 0) {
             return;
         }
-        long percent = free.asLong() * 100 / total.asLong();
-        String text = "%d MiB free, %d %%".formatted(free.asLong() / MIB, percent);
+        long percent = free.asLong(0) * 100 / total.asLong(0);
+        String text = "%d MiB free, %d %%".formatted(free.asLong(0) / MIB, percent);
         String hint = "free disk space, because PostgreSQL stops when the disk is full";
         if (percent < FREE_SPACE_FAIL_PERCENT) {
             diagnosis.fail(about, text, hint);
@@ -391,16 +389,16 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
     }
 
     private void slot(String member, JsonNode slot, long walFreeBytes) {
-        String about = member + ", slot " + slot.path("name").asText();
-        long retained = slot.path("retained_bytes").asLong();
+        String about = member + ", slot " + slot.path("name").asString("");
+        long retained = slot.path("retained_bytes").asLong(0);
         String text =
                 "%s, retains %d MiB of WAL"
                         .formatted(
-                                slot.path("active").asBoolean() ? "active" : "inactive",
+                                slot.path("active").asBoolean(false) ? "active" : "inactive",
                                 retained / MIB);
         String hint =
                 "make its consumer catch up, or drop the slot; max_slot_wal_keep_size limits the WAL that slots retain";
-        if (slot.path("lost").asBoolean()) {
+        if (slot.path("lost").asBoolean(false)) {
             diagnosis.fail(
                     about,
                     "is invalidated, because the WAL that it needs has been removed",
@@ -417,7 +415,7 @@ record MemberChecks(Diagnosis diagnosis, @Nullable LeaderChange change) {
             return;
         }
         try {
-            Instant there = Instant.parse(reported.why().path("time").asText());
+            Instant there = Instant.parse(reported.why().path("time").asString(""));
             Duration apart = Duration.between(reported.askedAt(), there).abs();
             String text = "differs from this machine's clock by %d ms".formatted(apart.toMillis());
             String hint =

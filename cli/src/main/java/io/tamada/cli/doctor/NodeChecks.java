@@ -52,7 +52,8 @@ final class NodeChecks {
               AND has_function_privilege(oid, 'pg_catalog.pg_read_binary_file(text)', 'EXECUTE')
               AND has_function_privilege(oid,
                 'pg_catalog.pg_read_binary_file(text, bigint, bigint, boolean)', 'EXECUTE')
-            FROM pg_catalog.pg_roles WHERE rolname =""";
+            FROM pg_catalog.pg_roles WHERE rolname =\
+            """;
 
     private final Diagnosis diagnosis;
 
@@ -241,12 +242,9 @@ final class NodeChecks {
         switch (read) {
             case SettingsResult.Loaded _ -> diagnosis.ok("configuration", "valid");
             case SettingsResult.Refused(List<String> errors, _) ->
-                    errors.forEach(
-                            line ->
-                                    diagnosis.fail(
-                                            "configuration",
-                                            line,
-                                            "correct the configuration file"));
+                    errors.forEach(line ->
+                            diagnosis.fail(
+                                    "configuration", line, "correct the configuration file"));
         }
     }
 

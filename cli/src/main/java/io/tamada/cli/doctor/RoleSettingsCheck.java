@@ -1,6 +1,5 @@
 package io.tamada.cli.doctor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.MemberApi;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -9,6 +8,7 @@ import io.tamada.core.member.Member;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.platform.settings.ClusterSettings;
 import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
 
 /// Finds the members that ignore the settings by role. Such a member admits clients by the general
 /// `pg_hba`, whatever its role is.
@@ -26,7 +26,9 @@ final class RoleSettingsCheck {
     private static boolean ignores(MemberApi.MemberApiResponse schema) {
         JsonNode json = schema.isSuccess() ? schema.json() : null;
         String key = ConfiguredRole.PRIMARY.keyOf(ClusterSettings.PG_HBA.key());
-        return json == null ? schema.status() == 404 : !json.findValuesAsText("key").contains(key);
+        return json == null
+                ? schema.status() == 404
+                : !json.findValuesAsString("key").contains(key);
     }
 
     /// @param isEarlierRelease tells whether the Tamada agent of a member lacks these settings.

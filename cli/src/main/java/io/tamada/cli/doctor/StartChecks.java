@@ -37,12 +37,11 @@ record StartChecks(Diagnosis diagnosis) {
                             : "");
         } else if (result.fails()) {
             result.problems()
-                    .forEach(
-                            problem ->
-                                    diagnosis.fail(
-                                            about,
-                                            "PostgreSQL would not start: " + problem,
-                                            "fix this before the server stops"));
+                    .forEach(problem ->
+                            diagnosis.fail(
+                                    about,
+                                    "PostgreSQL would not start: " + problem,
+                                    "fix this before the server stops"));
         } else {
             diagnosis.ok(about, "the trial start found no problem");
         }

@@ -109,11 +109,10 @@ final class RuleCatalog {
     List<DocumentedRule> similar(String argument) {
         String wanted = normalize(argument);
         return rules.stream()
-                .filter(
-                        rule ->
-                                Spelling.distance(wanted, normalize(rule.code())) <= 1
-                                        || Spelling.distance(wanted, normalize(rule.name()))
-                                                <= MAX_NAME_DISTANCE)
+                .filter(rule ->
+                        Spelling.distance(wanted, normalize(rule.code())) <= 1
+                                || Spelling.distance(wanted, normalize(rule.name()))
+                                        <= MAX_NAME_DISTANCE)
                 .sorted(Comparator.comparingInt(rule -> -commonPrefix(wanted, rule)))
                 .limit(MAX_SUGGESTIONS)
                 .toList();

@@ -54,10 +54,9 @@ final class KnownMembers {
     private static boolean isReplaced(KnownMember absent, List<KnownMember> listed) {
         return listed.stream()
                 .map(KnownMember::server)
-                .anyMatch(
-                        server ->
-                                server.host().equals(absent.server().host())
-                                        && server.postgresPort() == absent.server().postgresPort());
+                .anyMatch(server ->
+                        server.host().equals(absent.server().host())
+                                && server.postgresPort() == absent.server().postgresPort());
     }
 
     @Nullable KnownMember named(String name) {

@@ -1,11 +1,8 @@
 package io.tamada.cli.haproxy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.haproxy.ProxyMember;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -13,6 +10,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Stores the last known members, so that `--follow` finds the cluster after a reboot even if all
 /// the machines named by `--from` have been replaced.
@@ -20,8 +20,6 @@ import java.util.List;
 /// @param seeds the value of `--from`. A file written for another value is ignored, because the
 ///     operator may have pointed the proxy at another cluster.
 record MembersFile(Path path, String seeds) {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// @param scope the name of the cluster; empty if it is unknown.
     record StoredMembers(String scope, List<KnownMembers.KnownMember> members) {
@@ -37,8 +35,8 @@ record MembersFile(Path path, String seeds) {
 
     StoredMembers read() throws IOException {
         try {
-            JsonNode root = JSON.readTree(Files.readString(path));
-            if (!root.path("from").asText().equals(seeds)) {
+            JsonNode root = Json.tree(Files.readString(path));
+            if (!root.path("from").asString("").equals(seeds)) {
                 return StoredMembers.EMPTY;
             }
             List<KnownMembers.KnownMember> members = new ArrayList<>();
@@ -46,14 +44,14 @@ record MembersFile(Path path, String seeds) {
                 members.add(
                         new KnownMembers.KnownMember(
                                 new ProxyMember(
-                                        member.path("name").asText(),
-                                        member.path("address").asText(),
-                                        member.path("port").asInt(),
-                                        member.path("api_port").asInt(),
-                                        member.path("pooler_port").asInt()),
-                                URI.create(member.path("api_url").asText())));
+                                        member.path("name").asString(""),
+                                        member.path("address").asString(""),
+                                        member.path("port").asInt(0),
+                                        member.path("api_port").asInt(0),
+                                        member.path("pooler_port").asInt(0)),
+                                URI.create(member.path("api_url").asString(""))));
             }
-            return new StoredMembers(root.path("scope").asText(), members);
+            return new StoredMembers(root.path("scope").asString(""), members);
         } catch (NoSuchFileException firstStart) {
             return StoredMembers.EMPTY;
         } catch (IllegalArgumentException damaged) {
@@ -62,7 +60,8 @@ record MembersFile(Path path, String seeds) {
     }
 
     void write(StoredMembers content) throws IOException {
-        ObjectNode root = JSON.createObjectNode().put("from", seeds).put("scope", content.scope());
+        ObjectNode root =
+                Json.MAPPER.createObjectNode().put("from", seeds).put("scope", content.scope());
         ArrayNode members = root.putArray("members");
         for (KnownMembers.KnownMember entry : content.members()) {
             ProxyMember server = entry.server();

@@ -1,6 +1,5 @@
 package io.tamada.cli.haproxy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Finds proxies that health-check some members of a cluster but not others. If an unchecked member
 /// becomes the leader, the clients of that proxy cannot reach the primary.
@@ -73,14 +73,15 @@ public final class ProxyCoverage {
         List<Client> current = new ArrayList<>();
         for (JsonNode proxy : proxies) {
             long silence =
-                    Math.max(MIN_UNCHECKED_TIME.toMillis(), 3 * proxy.path("interval_ms").asLong());
-            String from = proxy.path("address").asText();
-            if (proxy.path("age_ms").asLong() <= silence) {
+                    Math.max(
+                            MIN_UNCHECKED_TIME.toMillis(), 3 * proxy.path("interval_ms").asLong(0));
+            String from = proxy.path("address").asString("");
+            if (proxy.path("age_ms").asLong(0) <= silence) {
                 current.add(
                         new Client(
                                 from,
-                                proxy.path("haproxy").path("node").textValue(),
-                                proxy.path("checks").asLong() >= MIN_CHECKS,
+                                proxy.path("haproxy").path("node").stringValue(null),
+                                proxy.path("checks").asLong(0) >= MIN_CHECKS,
                                 from.equals(address) || LOCALHOST.contains(from)));
             }
         }
@@ -108,12 +109,11 @@ public final class ProxyCoverage {
         clients.values().stream()
                 .flatMap(List::stream)
                 .filter(Client::isProxy)
-                .forEach(
-                        proxy -> {
-                            if (distinct.stream().noneMatch(proxy::isSameAs)) {
-                                distinct.add(proxy);
-                            }
-                        });
+                .forEach(proxy -> {
+                    if (distinct.stream().noneMatch(proxy::isSameAs)) {
+                        distinct.add(proxy);
+                    }
+                });
         return distinct;
     }
 

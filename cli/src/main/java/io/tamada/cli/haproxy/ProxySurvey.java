@@ -1,6 +1,5 @@
 package io.tamada.cli.haproxy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.MemberApi;
 import io.tamada.command.WatchOptions;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
 
 /// Asks the members which proxies check them, for the warnings of [ProxyCoverage].
 public final class ProxySurvey {
@@ -39,9 +39,8 @@ public final class ProxySurvey {
     public static List<ProxyCoverage.Gap> gaps(DcsSettings settings, ClusterView view)
             throws DcsOptions.CommandException {
         List<String> possibleLeaders =
-                view.memberNames(
-                        member ->
-                                !member.tags().neverLeads() || member.equals(view.leaderMember()));
+                view.memberNames(member ->
+                        !member.tags().neverLeads() || member.equals(view.leaderMember()));
         return gaps(settings, view, possibleLeaders, FIRST_CHECK_TIMEOUT);
     }
 
@@ -53,10 +52,8 @@ public final class ProxySurvey {
             throws DcsOptions.CommandException {
         List<String> candidates =
                 candidate.isEmpty()
-                        ? view.memberNames(
-                                member ->
-                                        !member.tags().neverLeads()
-                                                && !member.equals(view.leaderMember()))
+                        ? view.memberNames(member ->
+                                !member.tags().neverLeads() && !member.equals(view.leaderMember()))
                         : List.of(candidate);
         warn(gaps(settings, view, candidates, Duration.ZERO), warnings);
     }

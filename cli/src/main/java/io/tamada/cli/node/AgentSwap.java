@@ -166,15 +166,9 @@ final class AgentSwap {
 
     private HealthCheckStandIn standIn() throws CommandException {
         Set<HealthCheck> healthy = EnumSet.allOf(HealthCheck.class);
-        healthy.removeIf(
-                check ->
-                        !api.get(
-                                        self,
-                                        "/"
-                                                + check.name()
-                                                        .toLowerCase(Locale.ROOT)
-                                                        .replace('_', '-'))
-                                .isSuccess());
+        healthy.removeIf(check ->
+                !api.get(self, "/" + check.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                        .isSuccess());
         Set<String> featurePaths = new HashSet<>(FeatureHealthChecks.PATHS);
         featurePaths.removeIf(path -> !api.get(self, path).isSuccess());
         try {

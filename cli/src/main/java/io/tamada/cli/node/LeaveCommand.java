@@ -71,11 +71,10 @@ public final class LeaveCommand extends DcsCommand {
         DedicatedDeparture dedicated = DedicatedDeparture.of(store, agent);
         var host = new LocalDeparture(agent, this::printLine);
         if (dedicated.stopsWithHost()) {
-            host.run(
-                    node -> {
-                        confirm(node, dedicated.inPrompt());
-                        removeBeforeHost(dedicated);
-                    });
+            host.run(node -> {
+                confirm(node, dedicated.inPrompt());
+                removeBeforeHost(dedicated);
+            });
             return;
         }
         host.run(node -> confirm(node, dedicated.inPrompt()));

@@ -1,6 +1,5 @@
 package io.tamada.cli.node;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.StoredConfigEdit;
@@ -12,6 +11,7 @@ import io.tamada.rest.control.JsonBody;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Raises `ttl` and `retry_timeout` while the leader's agent is restarted. The values are changed
 /// in the dynamic configuration, and not only in the leader's lease, because all members must use
@@ -68,7 +68,7 @@ final class LongerLease implements AutoCloseable {
     }
 
     private void restore(ObjectNode config, String key, long ours) {
-        if (config.path(key).asLong() != ours) {
+        if (config.path(key).asLong(0) != ours) {
             return;
         }
         if (before.has(key)) {

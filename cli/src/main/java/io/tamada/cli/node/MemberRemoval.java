@@ -1,6 +1,5 @@
 package io.tamada.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.EtcdMembershipReader;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Implements `tamada node remove NAME`. The command only records the removal in the DCS and waits:
 /// the node that manages the membership removes the etcd member, and the leader drops the slot.
@@ -115,7 +115,7 @@ final class MemberRemoval {
         JsonNode status = api.get(member, "/patroni").json();
         return status != null
                 && status.at("/patroni/name")
-                        .asText(member.name().value())
+                        .asString(member.name().value())
                         .equals(member.name().value());
     }
 

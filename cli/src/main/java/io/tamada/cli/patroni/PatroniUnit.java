@@ -31,6 +31,7 @@ record PatroniUnit(
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|^\\$(\\w+)$");
 
     /// Returns the units that are running or enabled, and `patroni.service` in any state.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<PatroniUnit> ofThisMachine() throws IOException {
         if (!Systemctl.isThere()) {
             return List.of();
@@ -86,13 +87,11 @@ record PatroniUnit(
             // systemd does not show where a path with spaces begins and ends.
             String file =
                     VARIABLE.matcher(String.join(" ", command.subList(1, command.size())))
-                            .replaceAll(
-                                    found ->
-                                            Matcher.quoteReplacement(
-                                                    variables.getOrDefault(
-                                                            found.group(
-                                                                    found.group(1) == null ? 2 : 1),
-                                                            "")));
+                            .replaceAll(found ->
+                                    Matcher.quoteReplacement(
+                                            variables.getOrDefault(
+                                                    found.group(found.group(1) == null ? 2 : 1),
+                                                    "")));
             if (file.startsWith("/")) {
                 return Path.of(file);
             }

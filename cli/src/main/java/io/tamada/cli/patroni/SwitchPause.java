@@ -1,6 +1,5 @@
 package io.tamada.cli.patroni;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.StoredConfigEdit;
@@ -16,6 +15,7 @@ import io.tamada.rest.control.PausePatch;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Pauses the cluster while the program of one member is replaced.
 ///
@@ -58,7 +58,7 @@ final class SwitchPause {
         ObjectNode document = JsonBody.parse(config.json());
         if (!reason.startsWith(REASON)
                 || document == null
-                || !ON.equals(document.path("pause").textValue())) {
+                || !ON.equals(document.path("pause").stringValue(null))) {
             return PauseHolder.OPERATOR;
         }
         return reason.equals(REASON + member)

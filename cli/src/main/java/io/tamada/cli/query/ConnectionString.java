@@ -35,13 +35,12 @@ public final class ConnectionString {
     public static Map<String, String> of(@Nullable String dsn, Map<String, String> environment)
             throws DcsOptions.CommandException {
         Map<String, String> words = new HashMap<>();
-        VARIABLES.forEach(
-                (word, variable) -> {
-                    String value = environment.getOrDefault(variable, "");
-                    if (!value.isEmpty()) {
-                        words.put(word, value);
-                    }
-                });
+        VARIABLES.forEach((word, variable) -> {
+            String value = environment.getOrDefault(variable, "");
+            if (!value.isEmpty()) {
+                words.put(word, value);
+            }
+        });
         if (dsn != null) {
             words.putAll(dsn.matches("postgres(ql)?://.*") ? ofUri(dsn) : ofPairs(dsn));
         }

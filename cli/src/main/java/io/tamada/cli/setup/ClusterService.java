@@ -239,10 +239,9 @@ public record ClusterService(AgentSettings host, DedicatedFiles files, @Nullable
     private static List<ProcessHandle> supervisors(NodeService service) {
         return ProcessHandle.allProcesses()
                 .filter(process -> process.info().command().orElse("").contains("/tamada-init"))
-                .filter(
-                        process ->
-                                List.of(process.info().arguments().orElse(new String[0]))
-                                        .contains(service.file().toString()))
+                .filter(process ->
+                        List.of(process.info().arguments().orElse(new String[0]))
+                                .contains(service.file().toString()))
                 .toList();
     }
 }

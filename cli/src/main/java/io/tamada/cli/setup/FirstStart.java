@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.agent.guard.GuardBinary;
 import io.tamada.cli.node.VoteSettling;
 import io.tamada.command.DcsOptions;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Starts a node that has just been set up, and shows its progress until it is the leader or is
 /// streaming.
@@ -89,8 +89,8 @@ record FirstStart(NodeService service, NodePlan plan, ProgressList progress) {
         if (plan.options().isStandbyRegion()) {
             JsonNode status = api.get(self, "/standby-leader").json();
             return status != null
-                    && status.path("role").asText().equals("standby_leader")
-                    && status.path("replication_state").asText().equals(Member.STREAMING);
+                    && status.path("role").asString("").equals("standby_leader")
+                    && status.path("replication_state").asString("").equals(Member.STREAMING);
         }
         return api.get(self, plan.isFirst() ? "/primary" : "/readiness").isSuccess();
     }

@@ -126,17 +126,16 @@ final class GeneratedConfig {
         String configuration = parent == null ? data : parent.toString();
         Map<String, Object> own = new TreeMap<>();
         Map<String, Object> shared = new TreeMap<>();
-        settings.forEach(
-                (parameter, value) -> {
-                    switch (parameter) {
-                        case "data_directory",
-                                "config_file",
-                                "cluster_name",
-                                "listen_addresses",
-                                "port" -> {}
-                        default -> (LOCAL.contains(parameter) ? own : shared).put(parameter, value);
-                    }
-                });
+        settings.forEach((parameter, value) -> {
+            switch (parameter) {
+                case "data_directory",
+                        "config_file",
+                        "cluster_name",
+                        "listen_addresses",
+                        "port" -> {}
+                default -> (LOCAL.contains(parameter) ? own : shared).put(parameter, value);
+            }
+        });
         Map<String, Object> postgresql = new LinkedHashMap<>();
         String port = settings.getOrDefault("port", "5432");
         postgresql.put("listen", settings.getOrDefault("listen_addresses", "") + ":" + port);
@@ -179,12 +178,11 @@ final class GeneratedConfig {
         Map<String, Object> login = new TreeMap<>();
         login.put("username", words.getOrDefault("user", "postgres"));
         login.put("password", words.getOrDefault("password", ""));
-        words.forEach(
-                (word, value) -> {
-                    if (word.startsWith("ssl")) {
-                        login.put(word, value);
-                    }
-                });
+        words.forEach((word, value) -> {
+            if (word.startsWith("ssl")) {
+                login.put(word, value);
+            }
+        });
         return login;
     }
 

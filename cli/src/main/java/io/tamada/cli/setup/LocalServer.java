@@ -71,12 +71,12 @@ record LocalServer(
         String _ =
                 query(
                         """
-            SET log_statement TO none; SET log_min_duration_statement TO -1;
-            SET log_min_error_statement TO log; SET pg_stat_statements.track_utility TO off;
-            SET password_encryption TO 'scram-sha-256'; SET standard_conforming_strings TO on;
-            SELECT 'CREATE ROLE %1$s' WHERE to_regrole('%1$s') IS NULL \\gexec
-            ALTER ROLE %1$s LOGIN %2$s PASSWORD %3$s;
-            """
+                        SET log_statement TO none; SET log_min_duration_statement TO -1;
+                        SET log_min_error_statement TO log; SET pg_stat_statements.track_utility TO off;
+                        SET password_encryption TO 'scram-sha-256'; SET standard_conforming_strings TO on;
+                        SELECT 'CREATE ROLE %1$s' WHERE to_regrole('%1$s') IS NULL \\gexec
+                        ALTER ROLE %1$s LOGIN %2$s PASSWORD %3$s;
+                        """
                                 .formatted(
                                         name,
                                         attribute,

@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -18,6 +17,7 @@ import io.tamada.features.api.SetupExtension.ProvidedData;
 import io.tamada.features.api.SetupExtension.SetupRun;
 import io.tamada.features.api.SetupExtension.SetupSteps;
 import io.tamada.node.LastKnownConfig;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.postgres.RunningServer;
 import io.tamada.postgres.files.UnmanagedMarker;
@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.type.TypeReference;
 
 /// Configures this machine as a node. All checks run first. Only then are files written and a
 /// conflicting server stopped.
@@ -237,8 +238,10 @@ record NewNode(NodeService service, ProgressList progress, Obstacles obstacles) 
     private NodeDraft asStandbyRegion(NodePlan plan, Drafting drafting, Map<String, String> fetched)
             throws CommandException, IOException {
         Map<String, Object> config =
-                ApiJson.MAPPER.readValue(
-                        fetched.get(JoinToken.STANDBY_CONFIG), new TypeReference<>() {});
+                Json.checked(() ->
+                        ApiJson.MAPPER.readValue(
+                                fetched.get(JoinToken.STANDBY_CONFIG),
+                                new TypeReference<Map<String, Object>>() {}));
         var source = new ProvidedData(config, service.file(), "", Map.of());
         NodeDraft draft =
                 drafting.draft(plan, file -> RestoredConfig.appliedTo(file, plan, source));

@@ -50,12 +50,11 @@ public final class PatroniEnvironment {
         SortedMap<String, String> variables = new TreeMap<>(earlier);
         variables.keySet().removeIf(PatroniEnvironment::isSetting);
         patroni.variables()
-                .forEach(
-                        (name, value) -> {
-                            if (isKept(name, value, homes)) {
-                                variables.put(name, value);
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (isKept(name, value, homes)) {
+                        variables.put(name, value);
+                    }
+                });
         return variables;
     }
 

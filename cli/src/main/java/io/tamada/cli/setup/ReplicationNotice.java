@@ -35,6 +35,7 @@ final class ReplicationNotice {
 
     private ReplicationNotice() {}
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> lines(ClusterConfig.SyncSettings synchronous, NodeService service) {
         if (!synchronous.isOn()) {
             return List.of(

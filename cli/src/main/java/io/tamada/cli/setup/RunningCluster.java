@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ClusterAccount;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.Obstacles;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The cluster that `tamada setup --join` has found.
 ///
@@ -135,7 +135,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                 api,
                 Objects.requireNonNullElseGet(document, JsonBody::empty),
                 config,
-                status == null ? 0 : status.path("server_version").asInt() / 10_000);
+                status == null ? 0 : status.path("server_version").asInt(0) / 10_000);
     }
 
     /// Returns the binaries of the cluster's major version if they are installed, and otherwise
@@ -153,7 +153,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     }
 
     List<String> hosts() {
-        return members().map(member -> member.path("host").asText(api.host())).toList();
+        return members().map(member -> member.path("host").asString(api.host())).toList();
     }
 
     List<HostPort> servers() {
@@ -165,7 +165,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     }
 
     private static HostPort server(JsonNode member) {
-        return new HostPort(member.path("host").asText(), member.path("port").asInt());
+        return new HostPort(member.path("host").asString(""), member.path("port").asInt(0));
     }
 
     /// Returns the server to test logins with: the leader's, or else that of another running
@@ -173,8 +173,8 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
     @Nullable HostPort runningServer() {
         return members()
                 .filter(RunningCluster::hasServer)
-                .filter(member -> member.path("state").asText().matches("running|streaming"))
-                .min(Comparator.comparing(one -> !one.path("role").asText().endsWith("leader")))
+                .filter(member -> member.path("state").asString("").matches("running|streaming"))
+                .min(Comparator.comparing(one -> !one.path("role").asString("").endsWith("leader")))
                 .map(RunningCluster::server)
                 .orElse(null);
     }
@@ -186,8 +186,8 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
                         members(),
                         document.path("witnesses")
                                 .valueStream()
-                                .filter(it -> it.path("state").asText().equals("running")))
-                .anyMatch(member -> member.path("name").asText().equals(plan.name()))) {
+                                .filter(it -> it.path("state").asString("").equals("running")))
+                .anyMatch(member -> member.path("name").asString("").equals(plan.name()))) {
             throw CommandException.invalid(
                     "--name",
                     plan.name() + ", which an existing member already uses",
@@ -207,7 +207,7 @@ record RunningCluster(HostPort api, JsonNode document, @Nullable ClusterConfig c
         }
         List<String> sites =
                 members()
-                        .map(it -> it.path("site").asText())
+                        .map(it -> it.path("site").asString(""))
                         .filter(it -> !it.isEmpty())
                         .distinct()
                         .sorted()

@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ProgressList;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.decision.Severity;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Derives the steps of a node's first start from the node's `/cluster` documents.
 ///
@@ -58,12 +58,12 @@ final class StartSteps {
         }
         advanceTo(stageOf(cluster), elapsed);
         JsonNode rule = cluster.path(cluster.has("tamada") ? "tamada" : "membership").path("rule");
-        String because = rule.path("because").asText();
-        String message = rule.path("sentence").asText();
+        String because = rule.path("because").asString("");
+        String message = rule.path("sentence").asString("");
         if (message.isEmpty()) {
             return false;
         }
-        String code = rule.path("code").asText();
+        String code = rule.path("code").asString("");
         String report = message + (because.isEmpty() ? "" : ": " + because) + " [" + code + "]";
         lastReport = report;
         boolean isOperation =
@@ -135,12 +135,12 @@ final class StartSteps {
     /// The member is listed as soon as the agent has registered it in etcd.
     private StartStage stageOf(JsonNode cluster) {
         for (JsonNode one : cluster.path("members")) {
-            if (one.path("name").asText().equals(member)) {
+            if (one.path("name").asString("").equals(member)) {
                 if (plan.takesOver()) {
                     return StartStage.ROLE;
                 }
                 // A running standby reports its replication state, which is not a MemberState.
-                return switch (MemberState.of(one.path("state").asText())) {
+                return switch (MemberState.of(one.path("state").asString(""))) {
                     case STARTING, START_FAILED -> StartStage.SERVER;
                     case RUNNING -> StartStage.ROLE;
                     case null -> StartStage.ROLE;
@@ -156,12 +156,12 @@ final class StartSteps {
     private @Nullable String cloneSource(JsonNode cluster) {
         String leader = null;
         for (JsonNode one : cluster.path("members")) {
-            String name = one.path("name").asText();
-            if (one.path("role").asText().endsWith("leader")) {
+            String name = one.path("name").asString("");
+            if (one.path("role").asString("").endsWith("leader")) {
                 leader = name;
             } else if (!name.equals(member)
-                    && (one.at("/tags/clonefrom").asBoolean()
-                            || one.path("site").asText().equals(plan.options().site))) {
+                    && (one.at("/tags/clonefrom").asBoolean(false)
+                            || one.path("site").asString("").equals(plan.options().site))) {
                 return null;
             }
         }
@@ -170,10 +170,8 @@ final class StartSteps {
 
     private static boolean isProblem(String code) {
         return Arrays.stream(RuleId.values())
-                        .anyMatch(
-                                rule ->
-                                        rule.code().equals(code)
-                                                && Severity.of(rule) == Severity.WARNING)
+                        .anyMatch(rule ->
+                                rule.code().equals(code) && Severity.of(rule) == Severity.WARNING)
                 || Arrays.stream(MembershipRule.values())
                         .anyMatch(rule -> rule.code().equals(code) && rule.isWarning());
     }

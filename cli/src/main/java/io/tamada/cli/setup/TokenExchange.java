@@ -1,6 +1,5 @@
 package io.tamada.cli.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.JoinToken;
 import io.tamada.core.member.Member;
@@ -10,12 +9,13 @@ import io.tamada.core.text.Quoting;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.rest.api.ApiJson;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// Exchanges a join token for the secrets of the cluster.
 final class TokenExchange {
@@ -122,8 +122,8 @@ final class TokenExchange {
     private static String field(String body, String name) {
         try {
             JsonNode json = ApiJson.MAPPER.readTree(body);
-            return json.path(name).asText();
-        } catch (IOException _) {
+            return json.path(name).asString("");
+        } catch (JacksonException _) {
             return "";
         }
     }

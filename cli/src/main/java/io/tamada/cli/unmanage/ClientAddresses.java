@@ -40,25 +40,22 @@ record ClientAddresses(
         List<ManagedServer.AccessLine> remote =
                 rules.stream()
                         .filter(it -> !it.type().equals("local"))
-                        .filter(
-                                it ->
-                                        !it.databases().equals("replication")
-                                                || !WITH_PASSWORD.contains(it.method()))
+                        .filter(it ->
+                                !it.databases().equals("replication")
+                                        || !WITH_PASSWORD.contains(it.method()))
                         .toList();
         boolean acceptsEverybody =
                 remote.stream()
-                        .anyMatch(
-                                it ->
-                                        it.type().matches("host|hostssl")
-                                                && it.databases().equals("all")
-                                                && it.users().equals("all")
-                                                && it.address().matches(EVERY_ADDRESS));
+                        .anyMatch(it ->
+                                it.type().matches("host|hostssl")
+                                        && it.databases().equals("all")
+                                        && it.users().equals("all")
+                                        && it.address().matches(EVERY_ADDRESS));
         List<String> replicating =
                 rules.stream()
-                        .filter(
-                                it ->
-                                        !it.type().equals("local")
-                                                && it.databases().contains("replication"))
+                        .filter(it ->
+                                !it.type().equals("local")
+                                        && it.databases().contains("replication"))
                         .map(ManagedServer.AccessLine::address)
                         .toList();
         if (!acceptsEverybody

@@ -62,16 +62,16 @@ record ManagedServer(
                                 SELECT type, array_to_string(database, ','), array_to_string(user_name, ','),
                                        concat_ws('/', address, netmask),
                                        CASE WHEN array_to_string(options, ',') ~ 'clientcert=' THEN 'cert' ELSE auth_method END
-                                FROM pg_hba_file_rules WHERE error IS NULL""")
+                                FROM pg_hba_file_rules WHERE error IS NULL\
+                                """)
                         .stream()
-                        .map(
-                                row ->
-                                        new AccessLine(
-                                                row.text(1),
-                                                row.text(2),
-                                                row.text(3),
-                                                row.text(4),
-                                                row.text(5)))
+                        .map(row ->
+                                new AccessLine(
+                                        row.text(1),
+                                        row.text(2),
+                                        row.text(3),
+                                        row.text(4),
+                                        row.text(5)))
                         .toList(),
                 AgentHbaLine.ADDRESS.equals(sql.value("SELECT host(inet_client_addr())")),
                 environment);

@@ -130,10 +130,8 @@ final class PlainSettings {
                 List.of(server.setting("synchronized_standby_slots").split("\\s*,\\s*", -1));
         List<String> kept =
                 awaited.stream()
-                        .filter(
-                                it ->
-                                        !droppedSlots.contains(it)
-                                                && !facts.memberSlots().contains(it))
+                        .filter(it ->
+                                !droppedSlots.contains(it) && !facts.memberSlots().contains(it))
                         .toList();
         if (!kept.equals(awaited)) {
             set("synchronized_standby_slots", String.join(",", kept));
@@ -286,11 +284,10 @@ final class PlainSettings {
                         && !SENSITIVE_LINE.matcher(result).find()
                         && server.settings().entrySet().stream()
                                 .filter(it -> !it.getValue().isEmpty() && !isReplaced(it.getKey()))
-                                .noneMatch(
-                                        it ->
-                                                it.getKey()
-                                                        .matches(
-                                                                ".*(_command|\\..*(conn|key|password|secret|token).*)"));
+                                .noneMatch(it ->
+                                        it.getKey()
+                                                .matches(
+                                                        ".*(_command|\\..*(conn|key|password|secret|token).*)"));
         files.add(
                 FileChange.ofOwner(
                         directory.resolve("postgresql.conf"),

@@ -1,6 +1,5 @@
 package io.tamada.cli.unmanage;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.rest.api.ApiJson;
@@ -13,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// Stores an unfinished run of `tamada node unmanage`. Root applies what the file says, so it is
 /// not among the agent's files, which the user of PostgreSQL can change.
@@ -59,7 +59,7 @@ record UnmanageJournal(Path file) {
         String text = DurableFiles.readOrNull(file);
         try {
             return text == null ? null : ApiJson.MAPPER.readValue(text, UnfinishedRun.class);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             // The parser's message could quote a key.
             throw new IOException(
                     file + ": found damaged contents, expected the plan of an interrupted run");

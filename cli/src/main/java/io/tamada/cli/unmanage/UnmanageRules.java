@@ -31,6 +31,7 @@ final class UnmanageRules {
     private UnmanageRules() {}
 
     /// Returns the reasons for a refusal, each with the commands that remove it.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> refusals(ClusterFacts facts) {
         ClusterView view = facts.view();
         ClusterConfig config = Objects.requireNonNullElse(view.config(), ClusterConfig.DEFAULTS);

@@ -1,6 +1,5 @@
 package io.tamada.cli.view;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DocumentFormatOption;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /// Shows the nodes with managed etcd, their etcd members, and the next planned membership change.
 @Unaudited
@@ -116,11 +116,11 @@ public final class MembershipCommand extends DcsCommand {
     }
 
     private static String notes(JsonNode node, Set<String> unreachable) {
-        boolean leaves = node.path("leaves").asBoolean();
-        if (unreachable.contains(node.path("name").asText())) {
+        boolean leaves = node.path("leaves").asBoolean(false);
+        if (unreachable.contains(node.path("name").asString(""))) {
             return leaves ? "unreachable, leaves" : "unreachable";
         }
-        int lost = node.path("cannot_reach").asInt();
+        int lost = node.path("cannot_reach").asInt(0);
         if (leaves || lost == 0) {
             return leaves ? "leaves" : "";
         }
@@ -144,17 +144,17 @@ public final class MembershipCommand extends DcsCommand {
             List<String> row =
                     new ArrayList<>(
                             List.of(
-                                    node.path("name").asText(),
-                                    node.path("host").asText(),
-                                    node.path("etcd").asText(),
+                                    node.path("name").asString(""),
+                                    node.path("host").asString(""),
+                                    node.path("etcd").asString(""),
                                     String.join(", ", notes)));
             if (hasSites) {
-                row.add(2, node.path("site").asText());
+                row.add(2, node.path("site").asString(""));
             }
             rows.add(row);
         }
         return new TextTable(
-                        " etcd cluster " + membership.path("etcd_cluster").asText("none") + " ",
+                        " etcd cluster " + membership.path("etcd_cluster").asString("none") + " ",
                         columns,
                         Set.of(),
                         rows)
@@ -163,14 +163,12 @@ public final class MembershipCommand extends DcsCommand {
 
     private static String plans(Map<String, JsonNode> reported) {
         StringBuilder text = new StringBuilder();
-        reported.forEach(
-                (name, membership) -> {
-                    JsonNode rule = membership.path("rule");
-                    if (rule.isObject()
-                            && !MembershipRule.isOfOneNode(rule.path("code").asText())) {
-                        add(text, name, rule);
-                    }
-                });
+        reported.forEach((name, membership) -> {
+            JsonNode rule = membership.path("rule");
+            if (rule.isObject() && !MembershipRule.isOfOneNode(rule.path("code").asString(""))) {
+                add(text, name, rule);
+            }
+        });
         if (text.isEmpty()) {
             reported.forEach((name, membership) -> add(text, name, membership.path("rule")));
         }
@@ -178,14 +176,14 @@ public final class MembershipCommand extends DcsCommand {
     }
 
     private static void add(StringBuilder text, String name, JsonNode rule) {
-        String because = rule.path("because").asText();
-        text.append(name).append(": ").append(rule.path("sentence").asText());
+        String because = rule.path("because").asString("");
+        text.append(name).append(": ").append(rule.path("sentence").asString(""));
         if (!because.isEmpty()) {
             text.append(": ").append(because);
         }
-        text.append(" [").append(rule.path("code").asText()).append("]\n");
+        text.append(" [").append(rule.path("code").asString("")).append("]\n");
         for (JsonNode fact : rule.path("evidence")) {
-            text.append("  - ").append(fact.asText()).append('\n');
+            text.append("  - ").append(fact.asString("")).append('\n');
         }
     }
 }

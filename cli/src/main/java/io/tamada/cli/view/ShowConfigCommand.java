@@ -1,7 +1,5 @@
 package io.tamada.cli.view;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.command.ClusterArgument;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -12,6 +10,7 @@ import io.tamada.config.YamlText;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ControlStore.StoredConfig;
 import io.tamada.dcs.codec.ConfigHistory;
+import io.tamada.platform.json.Json;
 import io.tamada.rest.api.Unaudited;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JacksonException;
 
 /// Shows the dynamic configuration or the history of its changes.
 @Unaudited
@@ -72,12 +72,12 @@ public final class ShowConfigCommand extends DcsCommand {
                             + " has no configuration in etcd; check the name of the cluster");
         }
         try {
-            Object tree = new ObjectMapper().readValue(config.json(), Object.class);
+            Object tree = Json.MAPPER.readValue(config.json(), Object.class);
             print(
                     format == OutputFormat.JSON
                             ? OutputFormat.json(tree) + "\n"
                             : YamlText.block(tree));
-        } catch (JsonProcessingException malformed) {
+        } catch (JacksonException malformed) {
             throw new DcsOptions.CommandException(
                     1,
                     "the config key in etcd does not contain valid JSON: "

@@ -2,7 +2,6 @@ package io.tamada.cli.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.settings.BackupSettings;
@@ -12,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 class RetentionEditTest {
 

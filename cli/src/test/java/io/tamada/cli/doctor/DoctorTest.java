@@ -2,8 +2,6 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.cli.view.EtcdVotes;
 import io.tamada.command.ClusterViews;
 import io.tamada.config.mapping.SettingsAsWritten;
@@ -22,6 +20,7 @@ import io.tamada.core.wal.Timeline;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.node.etcd.ClusterSecret;
 import io.tamada.node.etcd.NodeCertificates;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
 
 @Tag("slow")
 class DoctorTest {
@@ -52,7 +52,7 @@ class DoctorTest {
     private final Diagnosis diagnosis = new Diagnosis();
 
     private static JsonNode json(String text) throws Exception {
-        return new ObjectMapper().readTree(text.replace('\'', '"'));
+        return Json.MAPPER.readTree(text.replace('\'', '"'));
     }
 
     private static MemberChecks.MemberReport said(String tamada) throws Exception {

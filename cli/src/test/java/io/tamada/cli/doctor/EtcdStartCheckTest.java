@@ -2,15 +2,15 @@ package io.tamada.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.api.Diagnosis;
+import io.tamada.platform.json.Json;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class EtcdStartCheckTest {
 
     private static String report(String code, String because) {
-        ObjectNode cluster = new ObjectMapper().createObjectNode();
+        ObjectNode cluster = Json.MAPPER.createObjectNode();
         cluster.putObject("membership").putObject("rule").put("code", code).put("because", because);
         Diagnosis diagnosis = new Diagnosis();
         new EtcdStartCheck(diagnosis).report("n1", cluster);

@@ -17,21 +17,16 @@ class LongerLeaseCheckTest {
     private static List<ConfigChange> history(String text) {
         return Stream.of(text.split("; "))
                 .map(change -> change.split(" "))
-                .map(
-                        words ->
-                                new ConfigChange(
-                                        "2027-01-01T00:00:00Z",
-                                        "root",
-                                        words[0].equals("restart")
-                                                ? AgentRestart.COMMAND
-                                                : words[0],
-                                        List.of(
-                                                new ChangedSetting(
-                                                        words[1],
-                                                        words[2].equals("none") ? null : words[2],
-                                                        words[3].equals("none")
-                                                                ? null
-                                                                : words[3]))))
+                .map(words ->
+                        new ConfigChange(
+                                "2027-01-01T00:00:00Z",
+                                "root",
+                                words[0].equals("restart") ? AgentRestart.COMMAND : words[0],
+                                List.of(
+                                        new ChangedSetting(
+                                                words[1],
+                                                words[2].equals("none") ? null : words[2],
+                                                words[3].equals("none") ? null : words[3]))))
                 .toList();
     }
 

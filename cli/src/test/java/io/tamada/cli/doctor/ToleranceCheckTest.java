@@ -23,11 +23,9 @@ class ToleranceCheckTest {
                 Stream.concat(
                                 Stream.of(ClusterViews.member("a", MemberRole.PRIMARY)),
                                 standbys.stream()
-                                        .map(
-                                                it ->
-                                                        ClusterViews.member(it, MemberRole.REPLICA)
-                                                                .withReplicationState(
-                                                                        Member.STREAMING)))
+                                        .map(it ->
+                                                ClusterViews.member(it, MemberRole.REPLICA)
+                                                        .withReplicationState(Member.STREAMING)))
                         .toArray(Member[]::new);
         var settings =
                 new ClusterConfig.SyncSettings(SynchronousMode.QUORUM, false, confirming, -1);

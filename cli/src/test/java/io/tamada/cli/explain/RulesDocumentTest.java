@@ -74,13 +74,12 @@ class RulesDocumentTest {
                                         LinkedHashMap::new,
                                         Collectors.toList()));
         StringBuilder text = new StringBuilder(INTRODUCTION);
-        groups.forEach(
-                (title, members) -> {
-                    text.append("\n## ").append(title).append("\n\n");
-                    text.append("| Code | Message | Log level |\n|---|---|---|\n");
-                    members.forEach(rule -> text.append(row(rule)));
-                    members.forEach(rule -> text.append(section(rule)));
-                });
+        groups.forEach((title, members) -> {
+            text.append("\n## ").append(title).append("\n\n");
+            text.append("| Code | Message | Log level |\n|---|---|---|\n");
+            members.forEach(rule -> text.append(row(rule)));
+            members.forEach(rule -> text.append(section(rule)));
+        });
         return text.toString();
     }
 

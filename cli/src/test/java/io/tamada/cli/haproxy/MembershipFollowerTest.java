@@ -85,8 +85,9 @@ final class MembershipFollowerTest {
 
         private String json(boolean leads, int timeline) {
             return """
-                    {"name": "%s", "role": "%s", "timeline": %d, "host": "localhost", "port": %d,
-                     "api_url": "http://localhost:%4$d/patroni"}"""
+            {"name": "%s", "role": "%s", "timeline": %d, "host": "localhost", "port": %d,
+             "api_url": "http://localhost:%4$d/patroni"}\
+            """
                     .formatted(name, leads ? "leader" : "replica", timeline, port);
         }
     }

@@ -2,7 +2,7 @@ package io.tamada.cli.haproxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ final class ProxyCoverageTest {
         coverage.add(
                 "db" + member,
                 "10.0.0." + member,
-                new ObjectMapper().readTree("[" + String.join(",", clients) + "]"));
+                Json.MAPPER.readTree("[" + String.join(",", clients) + "]"));
     }
 
     /// Without `checks` and `interval_ms`, as agents of earlier releases report it.

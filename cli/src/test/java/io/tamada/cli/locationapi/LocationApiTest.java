@@ -2,8 +2,7 @@ package io.tamada.cli.locationapi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class LocationApiTest {
 
@@ -44,12 +44,12 @@ class LocationApiTest {
 
     @Test
     void saysWhereTheNodesAreInThePlatformsShape() throws Exception {
-        JsonNode answer = new ObjectMapper().readTree(get("mypg").body());
+        JsonNode answer = Json.MAPPER.readTree(get("mypg").body());
 
-        assertThat(answer.path("status").asText()).isEqualTo("success");
+        assertThat(answer.path("status").asString("")).isEqualTo("success");
         assertThat(answer.path("data")).hasSize(2);
-        assertThat(answer.at("/data/0/ip").asText()).isEqualTo("10.0.0.1:16127");
-        assertThat(answer.at("/data/0/expireAt").asText()).isEqualTo("2026-05-01T12:05:00Z");
+        assertThat(answer.at("/data/0/ip").asString("")).isEqualTo("10.0.0.1:16127");
+        assertThat(answer.at("/data/0/expireAt").asString("")).isEqualTo("2026-05-01T12:05:00Z");
     }
 
     @Test

@@ -2,10 +2,8 @@ package io.tamada.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.features.api.SetupExtension.ProvidedData;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
 
 class RestoredConfigTest {
 
@@ -37,8 +37,7 @@ class RestoredConfigTest {
         Map<String, Object> config =
                 json == null
                         ? null
-                        : new ObjectMapper()
-                                .readValue(json, new TypeReference<Map<String, Object>>() {});
+                        : Json.MAPPER.readValue(json, new TypeReference<Map<String, Object>>() {});
         var data =
                 new ProvidedData(
                         config,
@@ -47,9 +46,8 @@ class RestoredConfigTest {
                         Map.of("archive_command", ManagedArchiveCommand.NONE));
         Map<String, Object> file =
                 RestoredConfig.appliedTo(NodeConfig.of(plan, root, root), plan, data);
-        return new ObjectMapper()
-                .valueToTree(
-                        NodeDraft.of(plan, file, Map.of(), root).settings().bootstrap().dynamic());
+        return Json.MAPPER.valueToTree(
+                NodeDraft.of(plan, file, Map.of(), root).settings().bootstrap().dynamic());
     }
 
     @Test
@@ -60,7 +58,7 @@ class RestoredConfigTest {
                 .contains("\"ttl\":30", "7MB", "1.1", "db.test", "30d", "synchronous_mode_strict")
                 .containsSubsequence("hostssl replication tamada_replicator", "host app app")
                 .doesNotContain("trust", "all all all");
-        assertThat(config.at("/postgresql/parameters/archive_command").asText())
+        assertThat(config.at("/postgresql/parameters/archive_command").asString(""))
                 .isEqualTo(ManagedArchiveCommand.NONE);
     }
 
@@ -79,7 +77,7 @@ class RestoredConfigTest {
         assertThat(config.toString())
                 .contains("\"ttl\":8", "\"loop_wait\":2", "\"enabled\":true", "db.test")
                 .doesNotContain("synchronous_mode");
-        assertThat(config.at("/postgresql/parameters/archive_command").asText())
+        assertThat(config.at("/postgresql/parameters/archive_command").asString(""))
                 .isEqualTo(ManagedArchiveCommand.NONE);
     }
 

@@ -38,18 +38,21 @@ class MembersAloneTest {
                 "began": {"at": "2026-03-01T10:00:00Z", "rule": "B440", "sentence": "first"},
                 "ended": {"at": "2026-03-01T11:00:00Z", "rule": "R540", "sentence": "handing over"}},
                {"leader": "a", "timeline": 2,
-                "began": {"at": "2026-03-01T11:00:01Z", "rule": "E710", "sentence": "won"}}]}""";
+                "began": {"at": "2026-03-01T11:00:01Z", "rule": "E710", "sentence": "won"}}]}\
+            """;
 
     private static final String EVENTS =
             """
             [{"seq": 1, "time": "2026-03-01T12:00:00Z", "kind": "decision", "rule": "S120",
-              "sentence": "the store does not answer"}]""";
+              "sentence": "the store does not answer"}]\
+            """;
 
     private static final String CLUSTER =
             """
             {"membership": {"rule": {"code": "D030", "sentence": "etcd is unreachable"}, "nodes": [
               {"name": "a", "host": "h1", "etcd": "learner", "cannot_reach": 1},
-              {"name": "b", "host": "h2", "etcd": "voter", "cannot_reach": 0}]}}""";
+              {"name": "b", "host": "h2", "etcd": "voter", "cannot_reach": 0}]}}\
+            """;
 
     @TempDir Path directory;
 

@@ -1,20 +1,19 @@
 package io.tamada.command.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.haproxy.ProxyMember;
+import io.tamada.platform.json.Json;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// The response of `GET /cluster`, which uses Patroni's field names.
 ///
 /// @param notArmedBecause why fast failover is not armed; empty if it is armed or turned off.
 public record ReportedCluster(String scope, List<ReportedMember> members, String notArmedBecause) {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int DEFAULT_REST_PORT = 8008;
 
     public ReportedCluster {
@@ -68,8 +67,8 @@ public record ReportedCluster(String scope, List<ReportedMember> members, String
     public static ReportedCluster parse(String text) {
         JsonNode root;
         try {
-            root = JSON.readTree(text);
-        } catch (JsonProcessingException malformed) {
+            root = Json.MAPPER.readTree(text);
+        } catch (JacksonException malformed) {
             throw new IllegalArgumentException(
                     "not JSON: " + malformed.getOriginalMessage(), malformed);
         }
@@ -81,14 +80,14 @@ public record ReportedCluster(String scope, List<ReportedMember> members, String
             members.add(member(node));
         }
         return new ReportedCluster(
-                root.path("scope").asText(""),
+                root.path("scope").asString(""),
                 members,
-                root.path("fast_failover").path("reason").asText(""));
+                root.path("fast_failover").path("reason").asString(""));
     }
 
     private static ReportedMember member(JsonNode node) {
-        String name = node.path("name").asText("");
-        String apiUrl = node.path("api_url").asText("");
+        String name = node.path("name").asString("");
+        String apiUrl = node.path("api_url").asString("");
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the response has a member without a name");
         }
@@ -100,10 +99,10 @@ public record ReportedCluster(String scope, List<ReportedMember> members, String
         }
         return new ReportedMember(
                 name,
-                node.path("role").asText(""),
-                node.path("state").asText(""),
+                node.path("role").asString(""),
+                node.path("state").asString(""),
                 apiUrl,
-                node.path("host").asText(""),
+                node.path("host").asString(""),
                 node.path("port").asInt(0),
                 number(node.path("timeline")),
                 number(node.path("lag")),
@@ -111,6 +110,6 @@ public record ReportedCluster(String scope, List<ReportedMember> members, String
     }
 
     private static OptionalLong number(JsonNode node) {
-        return node.isIntegralNumber() ? OptionalLong.of(node.asLong()) : OptionalLong.empty();
+        return node.isIntegralNumber() ? OptionalLong.of(node.asLong(0)) : OptionalLong.empty();
     }
 }

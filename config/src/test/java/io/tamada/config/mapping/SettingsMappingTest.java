@@ -34,7 +34,8 @@ class SettingsMappingTest {
                           data_dir: data/a
                           authentication:
                             replication: {username: rep, password: p, sslkey: k, sslpassword: q}
-                        %s"""
+                        %s\
+                        """
                                 .formatted(rest, postgresql));
         SettingsResult result = SettingsReader.read(file, Map.of());
         assertThat(result).isInstanceOf(SettingsResult.Loaded.class);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param unsupported a message for each setting of Patroni, here or in this member's file, with
 ///     which no cluster may be created.
 /// @param json the document as it was read, for those who show it.
+@SuppressWarnings("InvalidParam")
 @RecordBuilder
 public record ClusterConfig(
         Duration ttl,

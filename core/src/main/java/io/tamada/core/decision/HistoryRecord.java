@@ -68,6 +68,7 @@ final class HistoryRecord {
     /// skips a number if a promotion was interrupted after it had taken that number. Every stopped
     /// member would then wait forever for a history that reaches the leader's timeline. A skipped
     /// timeline is therefore written as one that ended where it began.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static @Nullable List<TimelineHistory.Entry> complete(
             TimelineHistory history, Timeline timeline) {
         if (timeline.equals(Timeline.FIRST)) {

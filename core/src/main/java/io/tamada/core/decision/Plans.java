@@ -82,11 +82,9 @@ final class Plans {
         }
         boolean starts =
                 instance.stream()
-                        .anyMatch(
-                                action ->
-                                        action instanceof Action.Instance(var command)
-                                                && command
-                                                        instanceof PostgresCommand.StartAsPrimary);
+                        .anyMatch(action ->
+                                action instanceof Action.Instance(var command)
+                                        && command instanceof PostgresCommand.StartAsPrimary);
         plan.add(new Action.PublishMember(starts ? starting(seen) : self(seen)));
         plan.addAll(store);
         return plan;

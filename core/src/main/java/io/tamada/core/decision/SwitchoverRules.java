@@ -300,11 +300,10 @@ final class SwitchoverRules {
                 && seen.postgres().task() instanceof ServerTask.Failed
                 && whyWrong(seen, request) == null
                 && view.members().stream()
-                        .anyMatch(
-                                it ->
-                                        request.isCandidate(it.name())
-                                                && it.state() == MemberState.RUNNING
-                                                && !it.tags().neverLeads());
+                        .anyMatch(it ->
+                                request.isCandidate(it.name())
+                                        && it.state() == MemberState.RUNNING
+                                        && !it.tags().neverLeads());
     }
 
     /// Returns how a running standby handles a request while there is no leader, or null if the

@@ -215,12 +215,11 @@ public record SynchronousMemory(
     /// reconnect before they are removed.
     Set<String> awaited(Monotonic now, Duration timeout) {
         Set<String> awaited = new TreeSet<>();
-        missingSince.forEach(
-                (name, since) -> {
-                    if (now.isBefore(since.plus(timeout))) {
-                        awaited.add(name);
-                    }
-                });
+        missingSince.forEach((name, since) -> {
+            if (now.isBefore(since.plus(timeout))) {
+                awaited.add(name);
+            }
+        });
         return awaited;
     }
 }

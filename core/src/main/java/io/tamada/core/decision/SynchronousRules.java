@@ -169,10 +169,9 @@ final class SynchronousRules {
                 prompt.standbys().stream()
                         .filter(name -> !sites.hasOtherSite() || isElsewhere(name, view, sites))
                         .map(name -> name.toLowerCase(Locale.ROOT))
-                        .anyMatch(
-                                name ->
-                                        !silent.contains(name)
-                                                && SyncCandidates.flushed(status, name) != null);
+                        .anyMatch(name ->
+                                !silent.contains(name)
+                                        && SyncCandidates.flushed(status, name) != null);
         return hasWorkingStandby ? prompt : after.apply(StandbySilence.LAST_STANDBY_TIMEOUT);
     }
 

@@ -168,16 +168,12 @@ final class TakeoverRules {
         return view.takeover().pledges().stream()
                 .filter(it -> !it.position().isBefore(own.position()))
                 .flatMap(it -> Stream.ofNullable(view.member(it.member())))
-                .anyMatch(
-                        other ->
-                                hasPriority(other, seen, view)
-                                        || (defers
-                                                && !other.tags().neverLeads()
-                                                && TieBreak.isPreferred(
-                                                        other.name(),
-                                                        own.member(),
-                                                        seen.config(),
-                                                        view)));
+                .anyMatch(other ->
+                        hasPriority(other, seen, view)
+                                || (defers
+                                        && !other.tags().neverLeads()
+                                        && TieBreak.isPreferred(
+                                                other.name(), own.member(), seen.config(), view)));
     }
 
     private static boolean hasPriority(Member other, Observation seen, ClusterView view) {

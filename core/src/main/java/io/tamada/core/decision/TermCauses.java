@@ -129,10 +129,9 @@ public final class TermCauses {
         boolean unrelated =
                 transition.rule().isEmpty()
                         || Stream.of(RuleId.values())
-                                .anyMatch(
-                                        rule ->
-                                                rule.code().equals(transition.rule())
-                                                        && !isRelated.test(rule));
+                                .anyMatch(rule ->
+                                        rule.code().equals(transition.rule())
+                                                && !isRelated.test(rule));
         return unrelated
                 ? new LeaderTerm.Transition(transition.at(), LEASE, otherwise, "")
                 : transition;

@@ -97,22 +97,19 @@ public final class FailureTolerance {
         SyncSites sites = SyncSites.of(primary.name(), primary.site(), view, config.sites());
         return survivors.stream()
                 .filter(it -> !it.equals(primary) && isStreaming(it))
-                .anyMatch(
-                        it ->
-                                sites.hasOtherSite()
-                                        ? sites.isElsewhere(it)
-                                                && SyncSites.canHold(it, primary.name())
-                                        : !it.tags().neverSynchronous()
-                                                && !isCascading(it, primary, survivors));
+                .anyMatch(it ->
+                        sites.hasOtherSite()
+                                ? sites.isElsewhere(it) && SyncSites.canHold(it, primary.name())
+                                : !it.tags().neverSynchronous()
+                                        && !isCascading(it, primary, survivors));
     }
 
     /// A standby that streams from another one confirms nothing to the primary.
     private static boolean isCascading(Member standby, Member primary, List<Member> survivors) {
         return survivors.stream()
-                .anyMatch(
-                        it ->
-                                it.name().equals(standby.tags().replicateFrom())
-                                        && !it.equals(primary)
-                                        && !it.equals(standby));
+                .anyMatch(it ->
+                        it.name().equals(standby.tags().replicateFrom())
+                                && !it.equals(primary)
+                                && !it.equals(standby));
     }
 }

@@ -110,10 +110,8 @@ public final class LeaderChangeDetector {
     public boolean noStandbyStreams() {
         List<Member> running =
                 standbys()
-                        .filter(
-                                member ->
-                                        member.state() == MemberState.RUNNING
-                                                && !member.tags().noStream())
+                        .filter(member ->
+                                member.state() == MemberState.RUNNING && !member.tags().noStream())
                         .toList();
         return !running.isEmpty() && running.stream().noneMatch(Member::reportsStreaming);
     }

@@ -155,14 +155,11 @@ public final class PromotionRule {
         TakeoverPledge candidate = facts.candidate();
         long others =
                 facts.pledges().stream()
-                        .filter(
-                                it ->
-                                        !it.member().equals(candidate.member())
-                                                && sync.lists(it.member()))
-                        .filter(
-                                it ->
-                                        it.timeline().equals(candidate.timeline())
-                                                && !it.position().isAfter(candidate.position()))
+                        .filter(it ->
+                                !it.member().equals(candidate.member()) && sync.lists(it.member()))
+                        .filter(it ->
+                                it.timeline().equals(candidate.timeline())
+                                        && !it.position().isAfter(candidate.position()))
                         .count();
         return sync.lists(candidate.member()) && others >= sync.quorum()
                 ? PromotionVerdict.SAFE

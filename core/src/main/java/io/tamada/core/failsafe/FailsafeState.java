@@ -132,24 +132,20 @@ public final class FailsafeState {
 
     /// The store has shown that this member does not lead, and nothing it has sent is under way.
     public void unclaim() {
-        state.updateAndGet(
-                old ->
-                        new AcknowledgementState(
-                                old.terms(), false, old.primary(), old.acknowledgement()));
+        state.updateAndGet(old ->
+                new AcknowledgementState(old.terms(), false, old.primary(), old.acknowledgement()));
     }
 
     public void update(AcknowledgementTerms terms) {
-        state.updateAndGet(
-                old ->
-                        new AcknowledgementState(
-                                terms, old.claimed(), old.primary(), old.acknowledgement()));
+        state.updateAndGet(old ->
+                new AcknowledgementState(
+                        terms, old.claimed(), old.primary(), old.acknowledgement()));
     }
 
     public void observed(boolean mayBePrimary) {
-        state.updateAndGet(
-                old ->
-                        new AcknowledgementState(
-                                old.terms(), old.claimed(), mayBePrimary, old.acknowledgement()));
+        state.updateAndGet(old ->
+                new AcknowledgementState(
+                        old.terms(), old.claimed(), mayBePrimary, old.acknowledgement()));
     }
 
     /// The consent in force, or null.

@@ -28,6 +28,7 @@ public final class SourceChoice {
     ///
     /// Two members that name each other, directly or by way of others, would wait for each other
     /// for ever once the leader is gone from between them: then the leader is followed.
+    @SuppressWarnings("InvalidParam")
     public static Member ofReplication(
             MemberName self, @Nullable MemberName replicateFrom, ClusterView view, Member leader) {
         Member named = replicateFrom == null ? null : view.member(replicateFrom);

@@ -37,11 +37,10 @@ public final class WriteDeadline {
     /// Moves the deadline forward. An answer that arrives late proves less than what is known
     /// already, so it changes nothing; only {@link #limit} moves a deadline back.
     public void extend(Monotonic mayWriteUntil, LeaseTiming timing) {
-        term.updateAndGet(
-                old ->
-                        old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
-                                ? new Term(old.mayWriteUntil(), timing, old.unlimited())
-                                : new Term(mayWriteUntil, timing));
+        term.updateAndGet(old ->
+                old != null && mayWriteUntil.isBefore(old.mayWriteUntil())
+                        ? new Term(old.mayWriteUntil(), timing, old.unlimited())
+                        : new Term(mayWriteUntil, timing));
         onChange.run();
     }
 
@@ -60,13 +59,10 @@ public final class WriteDeadline {
     /// what the old lease has proven says nothing of the new one, and the move may be applied
     /// without an answer.
     public void limit(Monotonic mayWriteUntil, LeaseTiming timing) {
-        term.updateAndGet(
-                old ->
-                        old != null
-                                        && (old.unlimited()
-                                                || mayWriteUntil.isBefore(old.mayWriteUntil()))
-                                ? new Term(mayWriteUntil, timing)
-                                : old);
+        term.updateAndGet(old ->
+                old != null && (old.unlimited() || mayWriteUntil.isBefore(old.mayWriteUntil()))
+                        ? new Term(mayWriteUntil, timing)
+                        : old);
         onChange.run();
     }
 

@@ -46,6 +46,7 @@ final class ClusterRecorder {
 
     /// Since when each member has been absent from a cluster that has a leader.
     private final SortedMap<String, Monotonic> absentSince = new TreeMap<>();
+
     private @Nullable ClusterConfig lastConfig;
     private final @Nullable ClusterConfig configInData;
 
@@ -302,16 +303,15 @@ final class ClusterRecorder {
             }
             if (old != null) {
                 old.members()
-                        .forEach(
-                                (name, url) -> {
-                                    if (members.containsKey(name) || view.hasLeft(name)) {
-                                        return;
-                                    }
-                                    Monotonic at = absentSince.computeIfAbsent(name, _ -> now);
-                                    if (now.isBefore(at.plus(ABSENT_RETENTION))) {
-                                        members.put(name, url);
-                                    }
-                                });
+                        .forEach((name, url) -> {
+                            if (members.containsKey(name) || view.hasLeft(name)) {
+                                return;
+                            }
+                            Monotonic at = absentSince.computeIfAbsent(name, _ -> now);
+                            if (now.isBefore(at.plus(ABSENT_RETENTION))) {
+                                members.put(name, url);
+                            }
+                        });
             }
         } else if (old != null) {
             // Agents that cannot reach the DCS lose their member keys too, but they are still

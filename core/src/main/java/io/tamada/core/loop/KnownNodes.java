@@ -228,12 +228,11 @@ final class KnownNodes {
         Set<String> hosts = listedHosts();
         TreeSet<String> alive = new TreeSet<>(ownHosts);
         alive.add(address(me).host());
-        endpoints.forEach(
-                (endpoint, node) -> {
-                    if (met.containsKey(node)) {
-                        alive.add(endpoint.host());
-                    }
-                });
+        endpoints.forEach((endpoint, node) -> {
+            if (met.containsKey(node)) {
+                alive.add(endpoint.host());
+            }
+        });
         return hosts.stream().anyMatch(alive::contains) ? hosts.size() : 0;
     }
 

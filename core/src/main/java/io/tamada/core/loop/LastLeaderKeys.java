@@ -95,12 +95,11 @@ final class LastLeaderKeys {
         SortedMap<String, Lsn> all = new TreeMap<>(told);
         SortedSet<String> names = new TreeSet<>();
         settings.permanent()
-                .forEach(
-                        (name, slot) -> {
-                            if (slot.logical() != null) {
-                                names.add(name);
-                            }
-                        });
+                .forEach((name, slot) -> {
+                    if (slot.logical() != null) {
+                        names.add(name);
+                    }
+                });
         logicalSlots.keySet().retainAll(names);
         for (String name : names) {
             Lsn position = told.get(name);

@@ -186,12 +186,9 @@ final class MembershipCoordinator {
             EtcdMember learner, Duration known, List<NodeRecord> records, AbsenceWatch watch) {
         Stream<Monotonic> returns =
                 records.stream()
-                        .filter(
-                                node ->
-                                        learner.peerUrls()
-                                                .contains(
-                                                        EtcdUrls.peer(
-                                                                node.address(), settings.tls())))
+                        .filter(node ->
+                                learner.peerUrls()
+                                        .contains(EtcdUrls.peer(node.address(), settings.tls())))
                         .flatMap(node -> Stream.ofNullable(watch.returnedAt(node.id())));
         return Stream.concat(returns, Stream.ofNullable(lastResponse.get(learner.id())))
                 .map(at -> at.until(ports.time().now()))

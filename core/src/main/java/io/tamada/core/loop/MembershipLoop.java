@@ -350,10 +350,8 @@ public final class MembershipLoop {
         return me.name().equals(me.primary())
                 && read.members().size() == 2
                 && read.members().stream()
-                        .anyMatch(
-                                member ->
-                                        !member.learner()
-                                                && !member.name().equals(me.id().value()));
+                        .anyMatch(member ->
+                                !member.learner() && !member.name().equals(me.id().value()));
     }
 
     /// Returns whether one of several nodes may become the second member. The stored list must name

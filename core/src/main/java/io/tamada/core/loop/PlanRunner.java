@@ -36,6 +36,7 @@ final class PlanRunner {
 
     /// The minimum timeout of a primary's call, however close the deadline is.
     private static final Duration MIN_CALL_TIMEOUT = Duration.ofMillis(100);
+
     private static final String TOO_LATE = "the lease is not confirmed for the current time";
 
     private final ClusterStore store;
@@ -109,6 +110,7 @@ final class PlanRunner {
 
     /// Derives the state of the leader lease from a read of the DCS. This is the only place where
     /// the agent concludes that it is the leader.
+    @SuppressWarnings("RefactorSwitch")
     LeaderLease lease(ReadResult read, MemberName self) {
         Monotonic now = time.now();
         WriteDeadline.Term term = deadline.current();

@@ -16,16 +16,15 @@ public final class FoldedName {
         StringBuilder slot = new StringBuilder();
         name.toLowerCase(Locale.ROOT)
                 .codePoints()
-                .forEach(
-                        c -> {
-                            if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_') {
-                                slot.append((char) c);
-                            } else if (c == '-' || c == '.') {
-                                slot.append('_');
-                            } else {
-                                slot.append('u').append(String.format(Locale.ROOT, "%04d", c));
-                            }
-                        });
+                .forEach(c -> {
+                    if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_') {
+                        slot.append((char) c);
+                    } else if (c == '-' || c == '.') {
+                        slot.append('_');
+                    } else {
+                        slot.append('u').append(String.format(Locale.ROOT, "%04d", c));
+                    }
+                });
         return slot.length() <= LENGTH_LIMIT ? slot.toString() : slot.substring(0, LENGTH_LIMIT);
     }
 }

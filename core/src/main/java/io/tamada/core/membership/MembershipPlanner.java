@@ -662,10 +662,8 @@ public final class MembershipPlanner {
         }
         ObservedMember goes =
                 voters.stream()
-                        .filter(
-                                it ->
-                                        isSurplus(it)
-                                                && !it.member().name().equals(facts.self().value()))
+                        .filter(it ->
+                                isSurplus(it) && !it.member().name().equals(facts.self().value()))
                         .min(
                                 Comparator.comparing(this::isBesidePrimary)
                                         .thenComparing(ObservedMember::leads))
@@ -705,10 +703,8 @@ public final class MembershipPlanner {
         }
         return site != null
                         && staying.stream()
-                                .anyMatch(
-                                        it ->
-                                                it.name().equals(facts.primary())
-                                                        && site.equals(it.site()))
+                                .anyMatch(it ->
+                                        it.name().equals(facts.primary()) && site.equals(it.site()))
                 ? 1
                 : 2;
     }

@@ -90,14 +90,11 @@ public record NodeRecord(
     /// Whether another node has the same name and has written its record more recently.
     public boolean isReplacedIn(List<NodeRecord> records) {
         return records.stream()
-                .anyMatch(
-                        other ->
-                                other.name.equals(name)
-                                        && !other.leaves
-                                        && !other.id.equals(id)
-                                        && (leaves
-                                                || other.writtenAtEpochMillis
-                                                        > writtenAtEpochMillis));
+                .anyMatch(other ->
+                        other.name.equals(name)
+                                && !other.leaves
+                                && !other.id.equals(id)
+                                && (leaves || other.writtenAtEpochMillis > writtenAtEpochMillis));
     }
 
     /// Whether only the time of writing differs.

@@ -111,11 +111,10 @@ public final class RemovalCheck {
 
     private static boolean hasAddressReused(NodeRecord node, List<NodeRecord> all) {
         return all.stream()
-                .anyMatch(
-                        other ->
-                                other.writtenAtEpochMillis() > node.writtenAtEpochMillis()
-                                        && other.address().host().equals(node.address().host())
-                                        && other.address().apiPort() == node.address().apiPort());
+                .anyMatch(other ->
+                        other.writtenAtEpochMillis() > node.writtenAtEpochMillis()
+                                && other.address().host().equals(node.address().host())
+                                && other.address().apiPort() == node.address().apiPort());
     }
 
     private static RemovalResult stillRuns(MemberName name, boolean managed) {

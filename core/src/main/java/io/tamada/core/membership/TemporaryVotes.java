@@ -43,10 +43,8 @@ public final class TemporaryVotes {
 
     /// Temporary nodes that have a member come first, so that no vote moves needlessly.
     private static boolean precedes(NodeId other, NodeId self, List<EtcdMember> members) {
-        return Comparator.comparing(
-                                (NodeId id) ->
-                                        members.stream()
-                                                .noneMatch(it -> it.name().equals(id.value())))
+        return Comparator.comparing((NodeId id) ->
+                        members.stream().noneMatch(it -> it.name().equals(id.value())))
                         .thenComparing(Comparator.naturalOrder())
                         .compare(other, self)
                 < 0;

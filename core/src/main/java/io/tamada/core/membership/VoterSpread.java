@@ -28,12 +28,9 @@ public record VoterSpread(int voters, int perSite) {
             }
         }
         return BEST_FIRST.stream()
-                .filter(
-                        it ->
-                                sizes.values().stream()
-                                                .mapToInt(size -> Math.min(size, it.perSite))
-                                                .sum()
-                                        >= it.voters)
+                .filter(it ->
+                        sizes.values().stream().mapToInt(size -> Math.min(size, it.perSite)).sum()
+                                >= it.voters)
                 .findFirst()
                 .orElse(null);
     }
@@ -53,12 +50,11 @@ public record VoterSpread(int voters, int perSite) {
     /// Counts the votes of the nodes that stay in the cluster, and that keep them.
     static long votesIn(@Nullable String site, List<NodeRecord> nodes, List<EtcdMember> members) {
         return nodes.stream()
-                .filter(
-                        it ->
-                                Objects.equals(site, it.site())
-                                        && !it.leaves()
-                                        && !it.yieldsVote()
-                                        && it.isVoterIn(members))
+                .filter(it ->
+                        Objects.equals(site, it.site())
+                                && !it.leaves()
+                                && !it.yieldsVote()
+                                && it.isVoterIn(members))
                 .count();
     }
 }

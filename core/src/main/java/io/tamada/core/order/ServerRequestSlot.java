@@ -36,11 +36,8 @@ public final class ServerRequestSlot {
 
     /// Ends an order that is open, whoever placed it.
     public void finish(ServerRequestResult result) {
-        latest.updateAndGet(
-                now ->
-                        now == null || !now.isOpen()
-                                ? now
-                                : new Ticket(now.request(), now.at(), result));
+        latest.updateAndGet(now ->
+                now == null || !now.isOpen() ? now : new Ticket(now.request(), now.at(), result));
     }
 
     public @Nullable Ticket latest() {

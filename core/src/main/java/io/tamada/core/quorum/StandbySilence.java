@@ -82,8 +82,7 @@ public final class StandbySilence {
     /// Returns whether a standby for which commits can wait has passed a timeout, or has recovered.
     public static boolean hasChanged(ServerStatus before, ServerStatus after) {
         return Stream.of(TIMEOUT, LAST_STANDBY_TIMEOUT)
-                .anyMatch(
-                        timeout ->
-                                !listedNames(before, timeout).equals(listedNames(after, timeout)));
+                .anyMatch(timeout ->
+                        !listedNames(before, timeout).equals(listedNames(after, timeout)));
     }
 }

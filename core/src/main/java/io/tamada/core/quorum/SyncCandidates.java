@@ -259,12 +259,11 @@ public final class SyncCandidates {
         for (String name : ours.standbys()) {
             boolean banned =
                     members.stream()
-                            .anyMatch(
-                                    m ->
-                                            m.name().value().equalsIgnoreCase(name)
-                                                    && (m.tags().neverSynchronous()
-                                                            || m.role() == MemberRole.UNINITIALIZED
-                                                            || m.name().equals(rebuilding)));
+                            .anyMatch(m ->
+                                    m.name().value().equalsIgnoreCase(name)
+                                            && (m.tags().neverSynchronous()
+                                                    || m.role() == MemberRole.UNINITIALIZED
+                                                    || m.name().equals(rebuilding)));
             if (!banned
                     && !hasLeft.test(name)
                     && !isShared(status, name, ours.standbys().size() - ours.quorum())) {

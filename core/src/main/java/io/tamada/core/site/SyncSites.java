@@ -40,18 +40,16 @@ public record SyncSites(RecordedSites recorded, SiteSettings settings) {
 
         // Containers may never return under their names, so one member stands for its site.
         Set<String> represented = new TreeSet<>();
-        holders.forEach(
-                (name, itsSite) -> {
-                    if (view.member(name) != null) {
-                        represented.add(itsSite);
-                    }
-                });
+        holders.forEach((name, itsSite) -> {
+            if (view.member(name) != null) {
+                represented.add(itsSite);
+            }
+        });
         holders.entrySet()
-                .removeIf(
-                        it ->
-                                view.member(it.getKey()) == null
-                                        && !isListed.test(it.getKey())
-                                        && represented.contains(it.getValue()));
+                .removeIf(it ->
+                        view.member(it.getKey()) == null
+                                && !isListed.test(it.getKey())
+                                && represented.contains(it.getValue()));
         return new SyncSites(new RecordedSites(site, holders), settings);
     }
 

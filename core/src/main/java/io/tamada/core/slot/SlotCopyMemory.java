@@ -111,13 +111,12 @@ public record SlotCopyMemory(
     /// After a promotion: whoever uses one has found it good, and must not lose it later.
     private SortedMap<String, Awaited> leftOver(ServerStatus status) {
         SortedMap<String, Awaited> left = new TreeMap<>();
-        unverified.forEach(
-                (name, awaited) -> {
-                    SlotState slot = status.slot(name);
-                    if (slot != null && !slot.active()) {
-                        left.put(name, awaited);
-                    }
-                });
+        unverified.forEach((name, awaited) -> {
+            SlotState slot = status.slot(name);
+            if (slot != null && !slot.active()) {
+                left.put(name, awaited);
+            }
+        });
         return left;
     }
 
@@ -135,24 +134,23 @@ public record SlotCopyMemory(
             return doubts;
         }
         SortedMap<String, Awaited> left = new TreeMap<>();
-        doubts.forEach(
-                (name, awaited) -> {
-                    OnLeader leaders = reported.slots().get(name);
-                    Long needed =
-                            awaited.leaderXmin() != null
-                                    ? awaited.leaderXmin()
-                                    : leaders == null ? null : leaders.catalogXmin();
-                    SlotState copy = status.slot(name);
-                    Long own = copy == null ? null : copy.catalogXmin();
-                    boolean safe =
-                            needed != null
-                                    && own != null
-                                    && isNotAfter(needed, kept)
-                                    && isNotAfter(kept, own);
-                    if (!safe) {
-                        left.put(name, new Awaited(needed));
-                    }
-                });
+        doubts.forEach((name, awaited) -> {
+            OnLeader leaders = reported.slots().get(name);
+            Long needed =
+                    awaited.leaderXmin() != null
+                            ? awaited.leaderXmin()
+                            : leaders == null ? null : leaders.catalogXmin();
+            SlotState copy = status.slot(name);
+            Long own = copy == null ? null : copy.catalogXmin();
+            boolean safe =
+                    needed != null
+                            && own != null
+                            && isNotAfter(needed, kept)
+                            && isNotAfter(kept, own);
+            if (!safe) {
+                left.put(name, new Awaited(needed));
+            }
+        });
         return left;
     }
 

@@ -131,15 +131,14 @@ public final class SlotCopying {
         if (decodes && hasCopies(self, tags, view, config)) {
             config.slots()
                     .permanent()
-                    .forEach(
-                            (name, slot) -> {
-                                Logical logical = slot.logical();
-                                if (logical != null
-                                        && isWanted(slot)
-                                        && view.status().slots().containsKey(name)) {
-                                    wanted.put(name, logical);
-                                }
-                            });
+                    .forEach((name, slot) -> {
+                        Logical logical = slot.logical();
+                        if (logical != null
+                                && isWanted(slot)
+                                && view.status().slots().containsKey(name)) {
+                            wanted.put(name, logical);
+                        }
+                    });
         }
         return wanted;
     }
@@ -171,23 +170,22 @@ public final class SlotCopying {
             return missing;
         }
         SortedMap<String, WantedSlots.WantedSlot> wanted = WantedSlots.of(facts);
-        wanted.forEach(
-                (name, runMode) -> {
-                    Logical logical = runMode.logical();
-                    Monotonic since = facts.memory().copies().since().get(name);
-                    SlotState here = facts.status().slot(name);
-                    Duration pause = here == null ? RETRY_DELAY : BROKEN_RETRY_DELAY;
-                    if (logical != null
-                            && runMode.position() != null
-                            && isMissing(name, facts)
-                            && !facts.leaderSlots().spoiled().contains(name)
-                            && (since == null || facts.now().isAtOrAfter(since.plus(pause)))
-                            && (leaders.isEmpty()
-                                    || (fits(leaders.get(name), logical)
-                                            && isFurther(leaders.get(name), here)))) {
-                        missing.put(name, logical);
-                    }
-                });
+        wanted.forEach((name, runMode) -> {
+            Logical logical = runMode.logical();
+            Monotonic since = facts.memory().copies().since().get(name);
+            SlotState here = facts.status().slot(name);
+            Duration pause = here == null ? RETRY_DELAY : BROKEN_RETRY_DELAY;
+            if (logical != null
+                    && runMode.position() != null
+                    && isMissing(name, facts)
+                    && !facts.leaderSlots().spoiled().contains(name)
+                    && (since == null || facts.now().isAtOrAfter(since.plus(pause)))
+                    && (leaders.isEmpty()
+                            || (fits(leaders.get(name), logical)
+                                    && isFurther(leaders.get(name), here)))) {
+                missing.put(name, logical);
+            }
+        });
         return missing;
     }
 

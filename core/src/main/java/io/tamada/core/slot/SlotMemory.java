@@ -128,12 +128,11 @@ public record SlotMemory(
             SortedSet<String> gone,
             Duration memberTtl,
             Monotonic now) {
-        claimed.forEach(
-                (slot, at) -> {
-                    if (now.isAtOrAfter(at.plus(memberTtl))) {
-                        gone.add(slot);
-                    }
-                });
+        claimed.forEach((slot, at) -> {
+            if (now.isAtOrAfter(at.plus(memberTtl))) {
+                gone.add(slot);
+            }
+        });
         claimed.keySet().removeAll(gone);
     }
 

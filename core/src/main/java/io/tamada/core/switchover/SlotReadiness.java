@@ -32,13 +32,11 @@ public final class SlotReadiness {
         List<String> configured = new ArrayList<>();
         config.slots()
                 .permanent()
-                .forEach(
-                        (name, slot) -> {
-                            if (slot.logical() != null
-                                    && slot.kind() != SlotSettings.ClusterKind.STANDBY) {
-                                configured.add(name);
-                            }
-                        });
+                .forEach((name, slot) -> {
+                    if (slot.logical() != null && slot.kind() != SlotSettings.ClusterKind.STANDBY) {
+                        configured.add(name);
+                    }
+                });
         if (configured.isEmpty() || !config.postgres().useSlots() || config.standbyCluster()) {
             return null;
         }

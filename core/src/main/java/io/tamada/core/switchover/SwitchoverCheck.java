@@ -91,16 +91,14 @@ public final class SwitchoverCheck {
     public static List<Member> meant(
             FailoverRequest request, ClusterConfig config, ClusterView view) {
         return view.members().stream()
-                .filter(
-                        member ->
-                                request.candidate() == null
-                                        ? !request.isLeader(member.name())
-                                                && request.allows(member.name(), view)
-                                                && !member.tags().neverLeads()
-                                                && SyncRace.whyForbidden(
-                                                                member.name(), config, view)
-                                                        == null
-                                        : request.isCandidate(member.name()))
+                .filter(member ->
+                        request.candidate() == null
+                                ? !request.isLeader(member.name())
+                                        && request.allows(member.name(), view)
+                                        && !member.tags().neverLeads()
+                                        && SyncRace.whyForbidden(member.name(), config, view)
+                                                == null
+                                : request.isCandidate(member.name()))
                 .toList();
     }
 

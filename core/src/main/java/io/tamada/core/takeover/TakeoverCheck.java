@@ -67,11 +67,10 @@ public final class TakeoverCheck {
     public static @Nullable String whyNoProposer(ClusterView view, SyncState sync) {
         List<TakeoverSupport> candidates =
                 view.members().stream()
-                        .filter(
-                                it ->
-                                        sync.lists(it.name())
-                                                && !it.tags().neverLeads()
-                                                && it.whyNot() == null)
+                        .filter(it ->
+                                sync.lists(it.name())
+                                        && !it.tags().neverLeads()
+                                        && it.whyNot() == null)
                         .map(Member::takeover)
                         .toList();
         if (candidates.contains(TakeoverSupport.REGULAR_HEARTBEATS)) {

@@ -33,18 +33,16 @@ class EveryDecisionIsSafeTest {
         SortedMap<String, String> violations = new TreeMap<>();
         EnumSet<RuleId> reached = EnumSet.noneOf(RuleId.class);
         long[] visited = {0};
-        SmallDomain.forEach(
-                seen -> {
-                    visited[0]++;
-                    Decision decision = Decider.decide(seen);
-                    reached.add(decision.rule());
-                    String violation = violation(seen, decision);
-                    if (violation != null) {
-                        violations.computeIfAbsent(
-                                violation + " (" + decision.rule() + ")",
-                                _ -> summary(seen, decision));
-                    }
-                });
+        SmallDomain.forEach(seen -> {
+            visited[0]++;
+            Decision decision = Decider.decide(seen);
+            reached.add(decision.rule());
+            String violation = violation(seen, decision);
+            if (violation != null) {
+                violations.computeIfAbsent(
+                        violation + " (" + decision.rule() + ")", _ -> summary(seen, decision));
+            }
+        });
         assertThat(violations).isEmpty();
         assertThat(visited[0]).isGreaterThan(500_000);
         assertThat(reached).hasSizeGreaterThan(40);

@@ -370,10 +370,9 @@ class LeaseHolderRulesTest {
     void theStatusNamesTheSlotsAndWhoseAreKept() {
         Decision decision = Scene.leading().optime(4000).decide();
         assertThat(decision.plan())
-                .anyMatch(
-                        step ->
-                                step instanceof Action.WriteStatus(ClusterStatus status)
-                                        && status.slots().keySet().containsAll(List.of("a", "b")));
+                .anyMatch(step ->
+                        step instanceof Action.WriteStatus(ClusterStatus status)
+                                && status.slots().keySet().containsAll(List.of("a", "b")));
     }
 
     @Test

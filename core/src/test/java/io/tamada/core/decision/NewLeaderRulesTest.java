@@ -198,10 +198,9 @@ class NewLeaderRulesTest {
         assertThat(promoted.decide().rule()).isEqualTo(RuleId.SYNC_AWAITS_RETURN);
         assertThat(
                         Plan.commands(
-                                promoted.remembering(
-                                                it ->
-                                                        it.withStandbyReturn(
-                                                                new StandbyReturn(true, ago(30))))
+                                promoted.remembering(it ->
+                                                it.withStandbyReturn(
+                                                        new StandbyReturn(true, ago(30))))
                                         .decide()))
                 .contains(
                         new PostgresCommand.SetSynchronousStandbys(

@@ -15,12 +15,9 @@ class RegionHoldRulesTest {
 
     private static boolean makesPrimary(Decision decision) {
         return decision.plan().stream()
-                .anyMatch(
-                        it ->
-                                it instanceof Action.Instance(PostgresCommand.Promote _)
-                                        || it
-                                                instanceof
-                                                Action.Instance(PostgresCommand.StartAsPrimary _));
+                .anyMatch(it ->
+                        it instanceof Action.Instance(PostgresCommand.Promote _)
+                                || it instanceof Action.Instance(PostgresCommand.StartAsPrimary _));
     }
 
     @ParameterizedTest

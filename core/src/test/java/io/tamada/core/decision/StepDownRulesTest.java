@@ -83,10 +83,9 @@ class StepDownRulesTest {
                                 died.withConfig(config.withRestartsInPlace(true)),
                                 died().process(new ServerProcess.Down(true, true, false))
                                         .observation()))
-                .allSatisfy(
-                        seen ->
-                                assertThat(Decider.decide(seen).plan())
-                                        .noneMatch(Action.ReleaseLease.class::isInstance));
+                .allSatisfy(seen ->
+                        assertThat(Decider.decide(seen).plan())
+                                .noneMatch(Action.ReleaseLease.class::isInstance));
     }
 
     @Test

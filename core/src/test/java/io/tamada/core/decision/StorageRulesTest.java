@@ -144,9 +144,8 @@ class StorageRulesTest {
     void aMemberPublishesThatItsStorageKeepsItFromLeading() {
         Decision decision = Scene.following().storage(storageFull()).decide();
         assertThat(decision.plan())
-                .anyMatch(
-                        step ->
-                                step instanceof Action.PublishMember(var member)
-                                        && member.whyNot() != null);
+                .anyMatch(step ->
+                        step instanceof Action.PublishMember(var member)
+                                && member.whyNot() != null);
     }
 }

@@ -11,20 +11,17 @@ class TermCausesTest {
 
     private static List<RuleId> rulesThatPlan(Predicate<Action> wanted) {
         return Stream.of(RuleId.values())
-                .filter(
-                        rule ->
-                                EveryRuleTest.sceneOf(rule).decide().plan().stream()
-                                        .anyMatch(wanted))
+                .filter(rule ->
+                        EveryRuleTest.sceneOf(rule).decide().plan().stream().anyMatch(wanted))
                 .toList();
     }
 
     @Test
     void everyRuleThatTakesTheLockExplainsAStart() {
         assertThat(
-                        rulesThatPlan(
-                                action ->
-                                        action instanceof Action.AcquireLease
-                                                || action instanceof Action.AdoptLease))
+                        rulesThatPlan(action ->
+                                action instanceof Action.AcquireLease
+                                        || action instanceof Action.AdoptLease))
                 .isNotEmpty()
                 .allMatch(TermCauses::explainsStart);
     }

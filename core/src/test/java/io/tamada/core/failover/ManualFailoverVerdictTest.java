@@ -69,11 +69,10 @@ class ManualFailoverVerdictTest {
                                                 .config(failsafe)
                                                 .failsafeKey(Facts.B, Facts.C),
                                         equal)))
-                .allSatisfy(
-                        it ->
-                                assertThat(it.risks())
-                                        .extracting(Risk::kind)
-                                        .containsExactly(RiskKind.OTHER_PRIMARY));
+                .allSatisfy(it ->
+                        assertThat(it.risks())
+                                .extracting(Risk::kind)
+                                .containsExactly(RiskKind.OTHER_PRIMARY));
     }
 
     @Test

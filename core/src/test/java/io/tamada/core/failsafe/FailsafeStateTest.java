@@ -118,17 +118,15 @@ class FailsafeStateTest {
                 FailsafeState failsafeState = standby(null);
                 CyclicBarrier both = new CyclicBarrier(2);
                 Future<Boolean> claimed =
-                        threads.submit(
-                                () -> {
-                                    both.await();
-                                    return failsafeState.claim(NOW);
-                                });
+                        threads.submit(() -> {
+                            both.await();
+                            return failsafeState.claim(NOW);
+                        });
                 Future<AcknowledgementResult> asked =
-                        threads.submit(
-                                () -> {
-                                    both.await();
-                                    return failsafeState.requestAcknowledgement(B, NOW);
-                                });
+                        threads.submit(() -> {
+                            both.await();
+                            return failsafeState.requestAcknowledgement(B, NOW);
+                        });
                 assertThat(claimed.get())
                         .isEqualTo(asked.get() instanceof AcknowledgementResult.Leading);
             }

@@ -41,10 +41,8 @@ class LeaseTimingTest {
     @CsvSource({"29,10,10", "30,0,10", "30,10,-1", "0,10,10"})
     void timesThatBreakTheRuleAreRefused(int ttl, int loopWait, int retryTimeout) {
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () ->
-                                new LeaseTiming(
-                                        seconds(ttl), seconds(loopWait), seconds(retryTimeout)));
+                .isThrownBy(() ->
+                        new LeaseTiming(seconds(ttl), seconds(loopWait), seconds(retryTimeout)));
     }
 
     @ParameterizedTest(name = "ttl {0}, loop_wait {1}, retry_timeout {2} become {3}, {4}, {5}")

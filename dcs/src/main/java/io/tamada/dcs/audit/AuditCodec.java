@@ -1,13 +1,13 @@
 package io.tamada.dcs.audit;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.audit.AuditEntry;
 import io.tamada.platform.json.BoundedJson;
 import java.time.DateTimeException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Converts an entry of the audit log to one line of JSON, and back.
 public final class AuditCodec {
@@ -44,19 +44,19 @@ public final class AuditCodec {
         try {
             JsonNode json = JSON.readTree(text);
             return new AuditEntry(
-                    json.path("id").asText(),
-                    Instant.parse(json.path("time").asText()),
-                    json.path("category").asText(),
-                    json.path("actor").asText(),
-                    json.path("verified_by").asText(),
-                    json.path("claimed_name").asText(),
-                    json.path("source").asText(),
-                    json.path("member").asText(),
-                    json.path("action").asText(),
-                    json.path("details").asText(),
-                    json.path("result").asText(),
+                    json.path("id").asString(""),
+                    Instant.parse(json.path("time").asString("")),
+                    json.path("category").asString(""),
+                    json.path("actor").asString(""),
+                    json.path("verified_by").asString(""),
+                    json.path("claimed_name").asString(""),
+                    json.path("source").asString(""),
+                    json.path("member").asString(""),
+                    json.path("action").asString(""),
+                    json.path("details").asString(""),
+                    json.path("result").asString(""),
                     json.path("count").asLong(1));
-        } catch (JsonProcessingException | DateTimeException _) {
+        } catch (JacksonException | DateTimeException _) {
             return null;
         }
     }

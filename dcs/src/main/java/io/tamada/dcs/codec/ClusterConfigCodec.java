@@ -1,7 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ConfiguredRole;
@@ -26,6 +24,8 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Decodes the `config` key according to [ClusterSettings]. An absent setting has its default. So
 /// has an invalid one, and a warning then names the key, the value and what was expected.
@@ -179,7 +179,7 @@ public final class ClusterConfigCodec {
         if (node == null) {
             return null;
         }
-        if (node.isTextual() && node.textValue().equalsIgnoreCase("quorum")) {
+        if (node.isString() && node.stringValue(null).equalsIgnoreCase("quorum")) {
             return SynchronousMode.QUORUM;
         }
         Boolean on = DcsJson.booleanValue(node);
@@ -273,12 +273,11 @@ public final class ClusterConfigCodec {
             Map<ConfiguredRole, SettingDefinition<S>> settings,
             Function<SettingDefinition<S>, T> reader) {
         Map<ConfiguredRole, T> found = new EnumMap<>(ConfiguredRole.class);
-        settings.forEach(
-                (role, setting) -> {
-                    if (values.node(setting) != null) {
-                        found.put(role, reader.apply(setting));
-                    }
-                });
+        settings.forEach((role, setting) -> {
+            if (values.node(setting) != null) {
+                found.put(role, reader.apply(setting));
+            }
+        });
         return found;
     }
 

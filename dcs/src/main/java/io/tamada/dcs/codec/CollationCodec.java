@@ -1,9 +1,9 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.CollationVersions;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The field `tamada.collation_versions` of a member key and of the `status` key. Patroni and
 /// earlier releases ignore it.
@@ -33,8 +33,8 @@ final class CollationCodec {
     }
 
     private static @Nullable String version(JsonNode value) {
-        return value.isTextual() && value.textValue().matches("[\\w.-]{1,40}")
-                ? value.textValue()
+        return value.isString() && value.stringValue(null).matches("[\\w.-]{1,40}")
+                ? value.stringValue(null)
                 : null;
     }
 }

@@ -1,10 +1,10 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Compares two versions of the dynamic configuration. A list is compared as one value.
 public final class ConfigDifferences {
@@ -50,7 +50,7 @@ public final class ConfigDifferences {
 
     private static void addNames(@Nullable JsonNode node, Set<String> names) {
         if (node != null) {
-            node.fieldNames().forEachRemaining(names::add);
+            node.propertyNames().forEach(names::add);
         }
     }
 }

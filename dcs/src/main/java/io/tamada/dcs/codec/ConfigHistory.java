@@ -1,9 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.cluster.ConfigChange.ChangedSetting;
@@ -18,6 +14,10 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the key `tamada/config_history`: the last changes of the dynamic configuration, and
 /// what it was after the last of them. So a change that somebody has made past this tool is
@@ -74,6 +74,7 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
                 shown(after));
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private static List<ChangedSetting> settings(@Nullable String before, String after) {
         JsonNode old = before == null ? null : hidden(before);
         JsonNode fresh = hidden(after);
@@ -190,13 +191,13 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
                 for (JsonNode triple : object.path("settings")) {
                     settings.add(
                             new ChangedSetting(
-                                    triple.path(0).asText(), text(triple, 1), text(triple, 2)));
+                                    triple.path(0).asString(""), text(triple, 1), text(triple, 2)));
                 }
                 changes.add(
                         new ConfigChange(
-                                object.path("at").asText(),
-                                object.path("by").asText(),
-                                object.path("how").asText(),
+                                object.path("at").asString(""),
+                                object.path("by").asString(""),
+                                object.path("how").asString(""),
                                 settings));
             }
         }
@@ -206,6 +207,6 @@ public record ConfigHistory(List<ConfigChange> changes, String digest, @Nullable
 
     private static @Nullable String text(JsonNode triple, int index) {
         JsonNode node = triple.path(index);
-        return node.isMissingNode() || node instanceof NullNode ? null : node.asText();
+        return node.isMissingNode() || node instanceof NullNode ? null : node.asString("");
     }
 }

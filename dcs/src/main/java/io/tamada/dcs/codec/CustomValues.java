@@ -1,7 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.platform.settings.SettingDefinition;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -13,6 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Reads the settings of the dynamic configuration that have rules beyond those of their type. In a
 /// list or a mapping, an invalid item is reported and skipped, and the other items are used.
@@ -58,8 +58,8 @@ final class CustomValues {
             return null;
         }
         try {
-            OffsetDateTime.parse(node.asText());
-            return node.asText();
+            OffsetDateTime.parse(node.asString(""));
+            return node.asString("");
         } catch (DateTimeParseException _) {
             values.report(
                     setting.key(), node, "a time in ISO 8601 format with a time zone", "none");
@@ -67,6 +67,7 @@ final class CustomValues {
         }
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> lines(SettingDefinition<List<String>> setting) {
         JsonNode node = values.node(setting);
         if (node == null) {
@@ -78,8 +79,8 @@ final class CustomValues {
         }
         List<String> lines = new ArrayList<>();
         for (JsonNode line : node) {
-            if (line.isTextual()) {
-                lines.add(line.textValue());
+            if (line.isString()) {
+                lines.add(line.stringValue(null));
             } else {
                 values.report(setting.key(), line, "a line", "nothing");
             }
@@ -96,8 +97,8 @@ final class CustomValues {
         String key = setting.key();
         List<String> written = new ArrayList<>();
         for (JsonNode item : node.isArray() ? node : List.of(node)) {
-            if (item.isTextual()) {
-                written.addAll(TlsNames.split(item.textValue()));
+            if (item.isString()) {
+                written.addAll(TlsNames.split(item.stringValue(null)));
             } else {
                 values.report(key, item, TlsNames.EXPECTED, "the other names");
             }
@@ -114,7 +115,7 @@ final class CustomValues {
         for (String text : written) {
             String name = TlsNames.normalized(text);
             if (name == null) {
-                values.report(key, new TextNode(text), TlsNames.EXPECTED, "the other names");
+                values.report(key, new StringNode(text), TlsNames.EXPECTED, "the other names");
             } else {
                 names.add(name);
             }
@@ -137,7 +138,7 @@ final class CustomValues {
                 warnings.warn(
                         "config: %s: found '%s', expected names of PostgreSQL parameters"
                                 .formatted(setting.key(), CONTROL.matcher(name).replaceAll("?")));
-            } else if (value.isContainerNode()) {
+            } else if (value.isContainer()) {
                 values.report(
                         setting.key() + "." + name,
                         value,
@@ -146,7 +147,9 @@ final class CustomValues {
             } else {
                 parameters.put(
                         name,
-                        value.isBoolean() ? (value.booleanValue() ? "on" : "off") : value.asText());
+                        value.isBoolean()
+                                ? (value.booleanValue(false) ? "on" : "off")
+                                : value.asString(""));
             }
         }
         return parameters;

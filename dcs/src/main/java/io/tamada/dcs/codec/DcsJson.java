@@ -1,17 +1,16 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.json.BoundedJson;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The one JSON mapper of this module, and readings that answer null instead of failing.
 final class DcsJson {
@@ -31,7 +30,7 @@ final class DcsJson {
         try {
             JsonNode node = MAPPER.readTree(text.toArray());
             return node == null || node.isMissingNode() ? null : node;
-        } catch (IOException notJson) {
+        } catch (JacksonException notJson) {
             return null;
         }
     }
@@ -49,7 +48,7 @@ final class DcsJson {
     static String text(JsonNode node) {
         try {
             return MAPPER.writeValueAsString(node);
-        } catch (JsonProcessingException impossible) {
+        } catch (JacksonException impossible) {
             throw new IllegalStateException("a JSON tree always has a text", impossible);
         }
     }
@@ -65,7 +64,7 @@ final class DcsJson {
     /// The field as text, or null when it is absent, null, or not a scalar.
     static @Nullable String scalar(JsonNode object, String field) {
         JsonNode node = object.get(field);
-        return node == null || node.isNull() || node.isContainerNode() ? null : node.asText();
+        return node == null || node.isNull() || node.isContainer() ? null : node.asString("");
     }
 
     /// The field as a whole number, written as number or as text; null when it is neither.
@@ -83,8 +82,9 @@ final class DcsJson {
                 return null;
             }
         }
-        if (node.isTextual() && node.textValue().strip().matches("-?[0-9]{1,18}(\\.0{1,9})?")) {
-            return Long.valueOf(node.textValue().strip().replaceFirst("\\..*", ""));
+        if (node.isString()
+                && node.stringValue(null).strip().matches("-?[0-9]{1,18}(\\.0{1,9})?")) {
+            return Long.valueOf(node.stringValue(null).strip().replaceFirst("\\..*", ""));
         }
         return null;
     }
@@ -97,6 +97,6 @@ final class DcsJson {
 
     /// The truth value that Patroni reads in this scalar, or null when it reads none.
     static @Nullable Boolean booleanValue(JsonNode node) {
-        return BooleanSetting.of(node.asText(""));
+        return BooleanSetting.of(node.asString(""));
     }
 }

@@ -1,8 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingScope;
 import io.tamada.platform.settings.SettingType;
@@ -14,6 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads settings from the JSON document of the dynamic configuration, according to their types.
 /// An invalid value is reported and then treated as absent. Like PostgreSQL and Patroni, this class
@@ -84,18 +84,20 @@ final class DynamicValues implements SettingValues {
         return switch (setting.type()) {
             case SettingType.BooleanType() -> DcsJson.booleanValue(node);
             case SettingType.TextType(), SettingType.NameType() ->
-                    node.isContainerNode() ? null : node.asText();
+                    node.isContainer() ? null : node.asString("");
             // YAML reads the word off as a Boolean.
             case SettingType.CheckedTextType text ->
                     text.parse(
-                            node.isBoolean() ? (node.asBoolean() ? "on" : "off") : node.asText());
+                            node.isBoolean()
+                                    ? (node.asBoolean(false) ? "on" : "off")
+                                    : node.asString(""));
             case SettingType.TextListType list -> texts(list, node);
             case SettingType.JsonListType list -> validItems(setting.key(), list, node);
             case SettingType.CheckedNamesType names -> validNames(setting.key(), names, node);
             case SettingType.IntegerType integer -> integer.inRange(DcsJson.longValue(node));
-            case SettingType.DurationType duration -> duration.parse(node.asText());
-            case SettingType.SizeType size -> size.parse(node.asText());
-            case SettingType.ChoiceType<?> choice -> choice.parse(node.asText());
+            case SettingType.DurationType duration -> duration.parse(node.asString(""));
+            case SettingType.SizeType size -> size.parse(node.asString(""));
+            case SettingType.ChoiceType<?> choice -> choice.parse(node.asString(""));
             case SettingType.CustomType<?> custom ->
                     throw new IllegalArgumentException(custom + " has a parser of its own");
         };
@@ -104,10 +106,10 @@ final class DynamicValues implements SettingValues {
     private static @Nullable List<String> texts(SettingType.TextListType type, JsonNode node) {
         List<String> texts = new ArrayList<>();
         for (JsonNode item : node) {
-            if (!item.isTextual() && !item.isNumber()) {
+            if (!item.isString() && !item.isNumber()) {
                 return null;
             }
-            texts.add(item.asText());
+            texts.add(item.asString(""));
         }
         return node.isArray() && texts.stream().allMatch(type.isValid())
                 ? List.copyOf(texts)
@@ -133,11 +135,11 @@ final class DynamicValues implements SettingValues {
     private List<String> validNames(String key, SettingType.CheckedNamesType type, JsonNode node) {
         List<String> names = new ArrayList<>();
         for (JsonNode item : node.isArray() ? node : List.of(node)) {
-            if (!item.isTextual()) {
+            if (!item.isString()) {
                 report(key, item, type.expected(), "the other names");
                 continue;
             }
-            for (String name : type.split(item.asText())) {
+            for (String name : type.split(item.asString(""))) {
                 if (type.isValid().test(name)) {
                     names.add(name);
                 } else {

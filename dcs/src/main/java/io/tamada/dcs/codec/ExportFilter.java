@@ -1,9 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.platform.log.PasswordMask;
@@ -18,6 +14,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Redacts what leaves the cluster: report archives, events and webhooks.
 ///
@@ -91,11 +91,10 @@ public final class ExportFilter {
         String withoutCommands = QUOTED_COMMAND.matcher(text).replaceAll("$1" + Secrets.HIDDEN);
         return PasswordMask.forExport(
                 URL.matcher(withoutCommands)
-                        .replaceAll(
-                                url ->
-                                        MEMBER_URL.matcher(url.group(1)).matches()
-                                                ? "$0"
-                                                : "://" + Secrets.HIDDEN));
+                        .replaceAll(url ->
+                                MEMBER_URL.matcher(url.group(1)).matches()
+                                        ? "$0"
+                                        : "://" + Secrets.HIDDEN));
     }
 
     /// A JSON document other than a configuration, without commands and secrets. A field that is
@@ -134,7 +133,7 @@ public final class ExportFilter {
         JsonNode parsed = DcsJson.parse(Bytes.utf8(json));
         JsonNode shown =
                 parsed == null ? null : filter(path, parsed, ExportFilter::isSensitive, _ -> {});
-        return shown == null || Secrets.HIDDEN.equals(shown.textValue())
+        return shown == null || Secrets.HIDDEN.equals(shown.stringValue(null))
                 ? Secrets.HIDDEN
                 : DcsJson.text(shown);
     }
@@ -163,12 +162,12 @@ public final class ExportFilter {
         }
         String setting = path.toLowerCase(Locale.ROOT);
         if (ACCESS_RULES.matcher(setting).find()) {
-            Matcher options = AUTHENTICATION_OPTIONS.matcher(node.asText());
-            return new TextNode(options.replaceFirst("=" + Secrets.HIDDEN));
+            Matcher options = AUTHENTICATION_OPTIONS.matcher(node.asString(""));
+            return new StringNode(options.replaceFirst("=" + Secrets.HIDDEN));
         }
-        if (isOmitted.test(setting, node.asText())) {
-            omitted.accept(node.asText());
-            return new TextNode(Secrets.HIDDEN);
+        if (isOmitted.test(setting, node.asString(""))) {
+            omitted.accept(node.asString(""));
+            return new StringNode(Secrets.HIDDEN);
         }
         return node;
     }

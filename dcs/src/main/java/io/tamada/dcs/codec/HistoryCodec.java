@@ -1,7 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
@@ -9,6 +7,8 @@ import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 
 /// The value of the `history` key: `[[timeline, position, reason, time?, new leader?], …]`.
 public final class HistoryCodec {
@@ -60,13 +60,13 @@ public final class HistoryCodec {
         return new TimelineHistory.Entry(
                 new Timeline(timeline.intValue()),
                 new Lsn(position),
-                line.get(2).asText(),
+                line.get(2).asString(""),
                 text(line, 3),
                 text(line, 4));
     }
 
     private static @Nullable String text(JsonNode line, int index) {
         JsonNode node = line.get(index);
-        return node == null || !node.isTextual() ? null : node.textValue();
+        return node == null || !node.isString() ? null : node.stringValue(null);
     }
 }

@@ -1,14 +1,14 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.LeaderTerm;
 import io.tamada.core.member.MemberName;
 import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the `tamada/leaders` key: a list of terms, the newest last. Only a term without a
 /// leader or an epoch is left out; other missing fields are empty.
@@ -74,9 +74,9 @@ public final class LeaderTermsCodec {
             return null;
         }
         return new LeaderTerm.Transition(
-                json.path("at").asText(),
-                json.path("rule").asText(),
-                json.path("sentence").asText(),
-                json.path("because").asText());
+                json.path("at").asString(""),
+                json.path("rule").asString(""),
+                json.path("sentence").asString(""),
+                json.path("because").asString(""));
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberRole;
@@ -21,6 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of a `members/NAME` key. Fields that only Tamada uses are in a separate object, which
 /// Patroni ignores.
@@ -156,7 +156,7 @@ public final class MemberCodec {
                 .usableSlots(usableSlots(own))
                 .takeover(
                         Stream.of(TakeoverSupport.values())
-                                .filter(it -> it.name().equals(own.path("takeover").asText()))
+                                .filter(it -> it.name().equals(own.path("takeover").asString("")))
                                 .findFirst()
                                 .orElse(TakeoverSupport.NONE))
                 .scheduledRestart(
@@ -174,7 +174,7 @@ public final class MemberCodec {
             return null;
         }
         List<String> names = new ArrayList<>();
-        slots.forEach(name -> names.add(name.asText()));
+        slots.forEach(name -> names.add(name.asString("")));
         return names;
     }
 
@@ -282,15 +282,15 @@ public final class MemberCodec {
                 continue;
             }
             if (value.isBoolean()) {
-                all.put(tag.getKey(), value.booleanValue());
+                all.put(tag.getKey(), value.booleanValue(false));
             } else if (value.isIntegralNumber() && value.canConvertToLong()) {
-                all.put(tag.getKey(), value.longValue());
+                all.put(tag.getKey(), value.longValue(0));
             } else if (value.isNumber()) {
-                all.put(tag.getKey(), value.doubleValue());
+                all.put(tag.getKey(), value.doubleValue(0));
             } else {
                 all.put(
                         tag.getKey(),
-                        value.isContainerNode() ? DcsJson.text(value) : value.asText());
+                        value.isContainer() ? DcsJson.text(value) : value.asString(""));
             }
         }
         return new MemberTags(all);
@@ -302,11 +302,10 @@ public final class MemberCodec {
         }
         ObjectNode reason = json.putObject("pending_restart_reason");
         restart.changes()
-                .forEach(
-                        (name, change) ->
-                                reason.putObject(name)
-                                        .put("old_value", change.oldValue())
-                                        .put("new_value", change.newValue()));
+                .forEach((name, change) ->
+                        reason.putObject(name)
+                                .put("old_value", change.oldValue())
+                                .put("new_value", change.newValue()));
     }
 
     private static PendingRestart restart(ObjectNode json) {
@@ -315,8 +314,8 @@ public final class MemberCodec {
             changes.put(
                     entry.getKey(),
                     new PendingRestart.Change(
-                            entry.getValue().path("old_value").asText(""),
-                            entry.getValue().path("new_value").asText("")));
+                            entry.getValue().path("old_value").asString(""),
+                            entry.getValue().path("new_value").asString("")));
         }
         return new PendingRestart(DcsJson.isTrue(json, "pending_restart"), changes);
     }

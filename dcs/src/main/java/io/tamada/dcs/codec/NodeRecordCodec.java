@@ -1,8 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.NodeAddress;
 import io.tamada.core.membership.NodeId;
@@ -12,6 +9,9 @@ import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of a `tamada/nodes/ID` key. Fields that a later version adds are passed over.
 public final class NodeRecordCodec {

@@ -1,7 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.wal.Timeline;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The values of the `failover` and `failsafe` keys.
 public final class RequestCodec {
@@ -45,16 +45,16 @@ public final class RequestCodec {
     private static FailoverRequest.FailoverOptions options(ObjectNode json) {
         JsonNode own = json.path("tamada");
         long waitMillis =
-                Math.clamp(own.path("wait_ms").asLong(), 0, StopOptions.MAX_WAIT.toMillis());
-        int timeline = own.path("former_primary_off_on_timeline").intValue();
+                Math.clamp(own.path("wait_ms").asLong(0), 0, StopOptions.MAX_WAIT.toMillis());
+        int timeline = own.path("former_primary_off_on_timeline").intValue(0);
         return new FailoverRequest.FailoverOptions(
                 new StopOptions(
                         Duration.ofMillis(waitMillis),
-                        own.path("abort_transactions").booleanValue()),
-                own.path("allow_slot_loss").booleanValue(),
+                        own.path("abort_transactions").booleanValue(false)),
+                own.path("allow_slot_loss").booleanValue(false),
                 timeline > 0 ? new Timeline(timeline) : null,
                 nonEmpty(DcsJson.scalar(json, "site")),
-                own.path("lossless").booleanValue());
+                own.path("lossless").booleanValue(false));
     }
 
     /// A request for another leader, as Patroni writes it. The options are in an object of their
@@ -112,7 +112,7 @@ public final class RequestCodec {
         }
         SortedMap<String, String> urls = new TreeMap<>();
         for (Map.Entry<String, JsonNode> member : json.properties()) {
-            urls.put(member.getKey(), member.getValue().asText());
+            urls.put(member.getKey(), member.getValue().asString(""));
         }
         return urls;
     }

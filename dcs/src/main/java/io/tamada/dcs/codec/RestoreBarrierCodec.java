@@ -1,11 +1,11 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.RestoreBarrier;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.wal.Timeline;
 import io.tamada.dcs.kv.Bytes;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the key `tamada/restore`.
 public final class RestoreBarrierCodec {
@@ -33,7 +33,7 @@ public final class RestoreBarrierCodec {
         try {
             return new RestoreBarrier(
                     new SystemIdentifier(system),
-                    new Timeline(json.path("minimum_timeline").asInt()),
+                    new Timeline(json.path("minimum_timeline").asInt(0)),
                     DcsJson.scalar(json, "stopped_by"),
                     0);
         } catch (IllegalArgumentException _) {

@@ -1,8 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.log.PasswordMask;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +7,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Takes out of a dynamic configuration what nobody should read in a history: values whose name
 /// says so, and passwords inside commands, connection strings and URLs.
@@ -52,8 +52,8 @@ public final class Secrets {
                 list.forEach(item -> copy.add(hidden(item, isSecret, redact)));
                 yield copy;
             }
-            case JsonNode text when text.isTextual() ->
-                    DcsJson.object().textNode(redact.apply(text.textValue()));
+            case JsonNode text when text.isString() ->
+                    DcsJson.object().stringNode(redact.apply(text.stringValue(null)));
             default -> node;
         };
     }

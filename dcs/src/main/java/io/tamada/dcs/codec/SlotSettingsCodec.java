@@ -1,8 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.core.cluster.SlotSettings.ClusterKind;
 import io.tamada.core.cluster.SlotSettings.Logical;
@@ -19,6 +16,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Decodes `slots`, `ignore_slots` and the limits on the WAL that idle slots retain. An invalid
 /// slot is reported and skipped.
@@ -118,9 +118,9 @@ final class SlotSettingsCodec {
     private static boolean isFalse(JsonNode node) {
         return switch (node.getNodeType()) {
             case NULL, MISSING -> true;
-            case BOOLEAN -> !node.booleanValue();
-            case NUMBER -> node.doubleValue() == 0;
-            case STRING -> node.textValue().isEmpty();
+            case BOOLEAN -> !node.booleanValue(false);
+            case NUMBER -> node.doubleValue(0) == 0;
+            case STRING -> node.stringValue(null).isEmpty();
             case ARRAY, OBJECT -> node.isEmpty();
             case BINARY, POJO -> false;
         };
@@ -131,7 +131,7 @@ final class SlotSettingsCodec {
         if (node == null || node.isNull()) {
             return ClusterKind.ANY;
         }
-        return switch (node.asText("")) {
+        return switch (node.asString("")) {
             case "primary" -> ClusterKind.PRIMARY;
             case "standby" -> ClusterKind.STANDBY;
             default -> {
@@ -180,11 +180,11 @@ final class SlotSettingsCodec {
         if (node == null) {
             return new WalBudget(null, null, time);
         }
-        String text = node.asText("").strip();
+        String text = node.asString("").strip();
         if (text.matches("[1-9][0-9]?%")) {
             return new WalBudget(null, Integer.valueOf(text.substring(0, text.length() - 1)), time);
         }
-        Long bytes = SettingType.SIZE.parse(node.asText());
+        Long bytes = SettingType.SIZE.parse(node.asString(""));
         if (bytes == null) {
             values.report(
                     ClusterSettings.SLOT_WAL_BUDGET.key(), node, EXPECTED_BUDGET, "no budget");

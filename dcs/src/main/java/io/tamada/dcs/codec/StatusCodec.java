@@ -1,8 +1,5 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterStatus;
 import io.tamada.core.cluster.RecordedSites;
 import io.tamada.core.wal.Lsn;
@@ -13,6 +10,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the `status` key.
 public final class StatusCodec {
@@ -69,8 +69,8 @@ public final class StatusCodec {
         List<String> retain = new ArrayList<>();
         if (json.get("retain_slots") instanceof ArrayNode all) {
             for (JsonNode slot : all) {
-                if (slot.isTextual()) {
-                    retain.add(slot.textValue());
+                if (slot.isString()) {
+                    retain.add(slot.stringValue(null));
                 }
             }
         }
@@ -85,8 +85,8 @@ public final class StatusCodec {
     private static RecordedSites sites(ObjectNode json) {
         SortedMap<String, String> holders = new TreeMap<>();
         for (Map.Entry<String, JsonNode> holder : json.path("tamada").path(HOLDERS).properties()) {
-            if (holder.getValue().isTextual()) {
-                holders.put(holder.getKey(), holder.getValue().textValue());
+            if (holder.getValue().isString()) {
+                holders.put(holder.getKey(), holder.getValue().stringValue(null));
             }
         }
         return new RecordedSites(

@@ -1,11 +1,11 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.dcs.kv.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the `sync` key.
 public final class SyncCodec {

@@ -1,12 +1,12 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
 import io.tamada.dcs.kv.Bytes;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The value of the key `tamada/upgrade`.
 public final class VersionChangeCodec {
@@ -38,14 +38,14 @@ public final class VersionChangeCodec {
         String keeper = DcsJson.scalar(json, "keeper");
         try {
             return new VersionChange(
-                    new SystemIdentifier(json.path("system").asText()),
-                    json.path("major").asInt(),
-                    new MemberName(json.path("source").asText()),
-                    new SystemIdentifier(json.path("former_system").asText()),
-                    json.path("former_major").asInt(),
-                    Lsn.parse(json.path("former_end").asText()),
+                    new SystemIdentifier(json.path("system").asString("")),
+                    json.path("major").asInt(0),
+                    new MemberName(json.path("source").asString("")),
+                    new SystemIdentifier(json.path("former_system").asString("")),
+                    json.path("former_major").asInt(0),
+                    Lsn.parse(json.path("former_end").asString("")),
                     keeper == null ? null : new MemberName(keeper),
-                    json.path("time_ms").asLong());
+                    json.path("time_ms").asLong(0));
         } catch (IllegalArgumentException _) {
             return null;
         }

@@ -1,12 +1,12 @@
 package io.tamada.dcs.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.cluster.ConfigChange.ChangedSetting;
 import io.tamada.dcs.kv.Bytes;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Redacts the settings that an account below the role `admin` reads.
 ///
@@ -47,12 +47,11 @@ public final class ViewerFilter {
                 change.by(),
                 change.how(),
                 change.settings().stream()
-                        .map(
-                                it ->
-                                        new ChangedSetting(
-                                                it.path(),
-                                                value(it.path(), it.from()),
-                                                value(it.path(), it.to())))
+                        .map(it ->
+                                new ChangedSetting(
+                                        it.path(),
+                                        value(it.path(), it.from()),
+                                        value(it.path(), it.to())))
                         .toList());
     }
 

@@ -136,12 +136,11 @@ final class ChannelFactory {
     ManagedChannel open(HostPort endpoint, Consumer<Channel> sockets) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                        .channelFactory(
-                                () -> {
-                                    Channel socket = new NioSocketChannel();
-                                    sockets.accept(socket);
-                                    return socket;
-                                })
+                        .channelFactory(() -> {
+                            Channel socket = new NioSocketChannel();
+                            sockets.accept(socket);
+                            return socket;
+                        })
                         .eventLoopGroup(loops)
                         .directExecutor()
                         .disableRetry()

@@ -183,21 +183,19 @@ public final class EtcdConnection implements AutoCloseable {
     public void follow(Supplier<List<String>> clientUrls) {
         // Two who tell would take turns in replacing what the other has found.
         search.close();
-        endpoints.refreshBy(
-                () -> {
-                    List<String> urls = clientUrls.get();
-                    List<String> before = followed.getAndSet(urls);
-                    if (!urls.equals(before)) {
-                        if (!urls.isEmpty()) {
-                            List<String> left =
-                                    before.stream().filter(it -> !urls.contains(it)).toList();
-                            endpoints.forget(ClientUrl.addresses(left, channels.protocol()));
-                        }
-                        endpoints.found(
-                                ClientUrl.addresses(urls, channels.protocol()),
-                                address -> new Endpoint(address, channels));
-                    }
-                });
+        endpoints.refreshBy(() -> {
+            List<String> urls = clientUrls.get();
+            List<String> before = followed.getAndSet(urls);
+            if (!urls.equals(before)) {
+                if (!urls.isEmpty()) {
+                    List<String> left = before.stream().filter(it -> !urls.contains(it)).toList();
+                    endpoints.forget(ClientUrl.addresses(left, channels.protocol()));
+                }
+                endpoints.found(
+                        ClientUrl.addresses(urls, channels.protocol()),
+                        address -> new Endpoint(address, channels));
+            }
+        });
     }
 
     /// Prefers the endpoints on other hosts, so that the failure of this host delays no request.

@@ -1,13 +1,14 @@
 package io.tamada.dcs.secret;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// A node's copy of the data key of the [SecretStore].
 ///
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// @param secretCheck a fingerprint of the cluster secret that the node had when it made the copy.
 /// @param wrappingCheck a fingerprint of the wrapped key that this secret was known to unwrap.
 record DataKeyCopy(String key, String secretCheck, String wrappingCheck) {
-
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     static DataKeyCopy of(byte[] dataKey, String clusterSecret, JsonNode wrappedKey) {
         return new DataKeyCopy(
@@ -28,21 +27,22 @@ record DataKeyCopy(String key, String secretCheck, String wrappingCheck) {
     /// Returns null if the file is missing or damaged. The caller then makes a new copy.
     static @Nullable DataKeyCopy read(Path file) {
         try {
-            JsonNode json = MAPPER.readTree(Files.readAllBytes(file));
+            JsonNode json = Json.MAPPER.readTree(Files.readAllBytes(file));
             var copy =
                     new DataKeyCopy(
-                            json.path("data_key").asText(),
-                            json.path("secret_check").asText(),
-                            json.path("wrapping_check").asText());
+                            json.path("data_key").asString(""),
+                            json.path("secret_check").asString(""),
+                            json.path("wrapping_check").asString(""));
             return copy.dataKey().length == SecretCipher.KEY_BYTES ? copy : null;
-        } catch (IOException | IllegalArgumentException _) {
+        } catch (IOException | IllegalArgumentException | JacksonException _) {
             return null;
         }
     }
 
     void write(Path file) throws IOException {
         JsonNode json =
-                MAPPER.createObjectNode()
+                Json.MAPPER
+                        .createObjectNode()
                         .put("data_key", key)
                         .put("secret_check", secretCheck)
                         .put("wrapping_check", wrappingCheck);

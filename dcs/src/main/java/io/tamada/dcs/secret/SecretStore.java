@@ -1,9 +1,5 @@
 package io.tamada.dcs.secret;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
@@ -22,6 +18,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Stores named secrets in one etcd key. The values are encrypted with a random data key, and the
 /// data key is encrypted (wrapped) with a key that is derived from the cluster secret.
@@ -88,7 +88,8 @@ public final class SecretStore {
             }
             byte[] dataKey = unlock(stored, false);
             if (dataKey != null) {
-                byte[] plain = SecretCipher.decrypt(dataKey, VALUES + "/" + name, value.asText());
+                byte[] plain =
+                        SecretCipher.decrypt(dataKey, VALUES + "/" + name, value.asString(""));
                 if (plain == null) {
                     throw new SecretStoreException(
                             "The secret %s in the etcd key %s is damaged."
@@ -152,9 +153,9 @@ public final class SecretStore {
                             : SecretCipher.decrypt(
                                     dataKey,
                                     VALUES + "/" + name,
-                                    copy.path(VALUES).path(name).asText());
+                                    copy.path(VALUES).path(name).asString(""));
             return plain == null ? null : new String(plain, StandardCharsets.UTF_8);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return null;
         }
     }
@@ -193,7 +194,8 @@ public final class SecretStore {
             byte[] next = initialize(stored);
             for (String name : values.propertyStream().map(Map.Entry::getKey).toList()) {
                 String label = VALUES + "/" + name;
-                byte[] plain = SecretCipher.decrypt(previous, label, values.path(name).asText());
+                byte[] plain =
+                        SecretCipher.decrypt(previous, label, values.path(name).asString(""));
                 // A damaged value stays as it is, and is reported when it is read.
                 if (plain != null) {
                     values.put(name, SecretCipher.encrypt(next, label, plain));
@@ -277,7 +279,8 @@ public final class SecretStore {
     }
 
     private static boolean isKeyOf(StoredDocument stored, byte[] candidate) {
-        return SecretCipher.decrypt(candidate, KEY_CHECK, stored.json().path(KEY_CHECK).asText())
+        return SecretCipher.decrypt(
+                        candidate, KEY_CHECK, stored.json().path(KEY_CHECK).asString(""))
                 != null;
     }
 
@@ -297,14 +300,14 @@ public final class SecretStore {
     private byte @Nullable [] unwrap(StoredDocument stored) {
         JsonNode wrapped = stored.json().path(WRAPPED_KEY);
         byte[] salt = base64(wrapped.path("salt"));
-        int rounds = wrapped.path("iterations").asInt();
+        int rounds = wrapped.path("iterations").asInt(0);
         if (salt.length == 0 || rounds < 1 || rounds > 10 * ITERATIONS) {
             return null;
         }
         return SecretCipher.decrypt(
                 SecretCipher.deriveKey(clusterSecret, salt, rounds),
                 WRAPPED_KEY,
-                wrapped.path("key").asText());
+                wrapped.path("key").asString(""));
     }
 
     private StoredDocument read() throws SecretStoreException {
@@ -315,10 +318,10 @@ public final class SecretStore {
         JsonNode json;
         try {
             json = MAPPER.readTree(found.getFirst().value().text());
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             throw damaged();
         }
-        if (json.path("version").asInt() > VERSION) {
+        if (json.path("version").asInt(0) > VERSION) {
             throw new SecretStoreException(
                     "The secret store was written by a later release of Tamada. Upgrade this node.");
         }
@@ -369,7 +372,7 @@ public final class SecretStore {
 
     private static byte[] base64(JsonNode text) {
         try {
-            return Base64.getDecoder().decode(text.asText());
+            return Base64.getDecoder().decode(text.asString(""));
         } catch (IllegalArgumentException _) {
             return new byte[0];
         }

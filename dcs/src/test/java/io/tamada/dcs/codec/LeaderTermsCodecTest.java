@@ -13,7 +13,8 @@ class LeaderTermsCodecTest {
         String stored =
                 """
                 [{"leader": "a", "epoch": 3},
-                 {"leader": "b", "epoch": 8, "began": {"rule": "E710", "new": 1}, "new": []}]""";
+                 {"leader": "b", "epoch": 8, "began": {"rule": "E710", "new": 1}, "new": []}]\
+                """;
 
         assertThat(LeaderTermsCodec.decode(Bytes.utf8(stored)))
                 .extracting(LeaderTerm::epoch)

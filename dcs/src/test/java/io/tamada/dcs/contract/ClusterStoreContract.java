@@ -130,12 +130,11 @@ public abstract class ClusterStoreContract {
         done(a.publishMember(member, IN_TIME));
         assertThat(view(b).members()).containsExactly(member);
         assertThat(raw("members/a"))
-                .hasValueSatisfying(
-                        key -> {
-                            assertThat(key.leaseId()).isNotZero();
-                            assertThat(key.value().text())
-                                    .startsWith("{\"conn_url\":\"postgres://a:5432/postgres\",");
-                        });
+                .hasValueSatisfying(key -> {
+                    assertThat(key.leaseId()).isNotZero();
+                    assertThat(key.value().text())
+                            .startsWith("{\"conn_url\":\"postgres://a:5432/postgres\",");
+                });
     }
 
     @Test
@@ -263,12 +262,11 @@ public abstract class ClusterStoreContract {
 
     private static List<String> changes(PatroniControlStore store) {
         return Objects.requireNonNull(store.configHistory(IN_TIME)).changes().stream()
-                .map(
-                        change -> {
-                            ConfigChange.ChangedSetting only = change.settings().getFirst();
-                            return "%s %s %s %s"
-                                    .formatted(change.by(), only.path(), only.from(), only.to());
-                        })
+                .map(change -> {
+                    ConfigChange.ChangedSetting only = change.settings().getFirst();
+                    return "%s %s %s %s"
+                            .formatted(change.by(), only.path(), only.from(), only.to());
+                })
                 .toList();
     }
 
@@ -697,13 +695,11 @@ public abstract class ClusterStoreContract {
         done(a.writeSync(state, 0, IN_TIME));
         assertThat(view(b).sync()).isEqualTo(state);
         assertThat(raw("sync"))
-                .hasValueSatisfying(
-                        key -> {
-                            assertThat(key.leaseId()).isZero();
-                            assertThat(key.value().text())
-                                    .isEqualTo(
-                                            "{\"leader\":\"a\",\"sync_standby\":\"b\",\"quorum\":0}");
-                        });
+                .hasValueSatisfying(key -> {
+                    assertThat(key.leaseId()).isZero();
+                    assertThat(key.value().text())
+                            .isEqualTo("{\"leader\":\"a\",\"sync_standby\":\"b\",\"quorum\":0}");
+                });
     }
 
     @Test

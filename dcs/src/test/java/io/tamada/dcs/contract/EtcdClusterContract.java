@@ -78,10 +78,8 @@ public abstract class EtcdClusterContract {
             assertThat(members())
                     .filteredOn(member -> member.id() == added.id())
                     .singleElement()
-                    .satisfies(
-                            member ->
-                                    assertThat(member.peerUrls())
-                                            .containsExactly(elsewhere.peerUrl()));
+                    .satisfies(member ->
+                            assertThat(member.peerUrls()).containsExactly(elsewhere.peerUrl()));
             done(() -> etcd().remove(added.id(), TIMEOUT));
         }
     }
@@ -122,13 +120,11 @@ public abstract class EtcdClusterContract {
 
     @Test
     void withoutAMajorityTheListIsUnknownRatherThanOld() {
-        withoutMajority(
-                () -> {
-                    Duration timeout = Duration.ofSeconds(3);
-                    assertThat(etcd().members(timeout)).isInstanceOf(EtcdResult.Unknown.class);
-                    assertThat(etcd().remove(NOBODY, timeout))
-                            .isNotInstanceOf(EtcdResult.Done.class);
-                });
+        withoutMajority(() -> {
+            Duration timeout = Duration.ofSeconds(3);
+            assertThat(etcd().members(timeout)).isInstanceOf(EtcdResult.Unknown.class);
+            assertThat(etcd().remove(NOBODY, timeout)).isNotInstanceOf(EtcdResult.Done.class);
+        });
         assertThat(members()).hasSize(3);
     }
 

@@ -84,19 +84,16 @@ public final class FixedEtcd implements AutoCloseable {
         private RangeResponse read(RangeRequest request) {
             var response = RangeResponse.newBuilder().setHeader(HEADER);
             String wanted = request.getKey().toStringUtf8();
-            keys.forEach(
-                    (key, value) -> {
-                        if (request.getRangeEnd().isEmpty()
-                                ? key.equals(wanted)
-                                : key.startsWith(wanted)) {
-                            response.addKvs(
-                                    KeyValue.newBuilder()
-                                            .setKey(ByteString.copyFromUtf8(key))
-                                            .setValue(ByteString.copyFromUtf8(value))
-                                            .setCreateRevision(1)
-                                            .setModRevision(1));
-                        }
-                    });
+            keys.forEach((key, value) -> {
+                if (request.getRangeEnd().isEmpty() ? key.equals(wanted) : key.startsWith(wanted)) {
+                    response.addKvs(
+                            KeyValue.newBuilder()
+                                    .setKey(ByteString.copyFromUtf8(key))
+                                    .setValue(ByteString.copyFromUtf8(value))
+                                    .setCreateRevision(1)
+                                    .setModRevision(1));
+                }
+            });
             return response.build();
         }
     }

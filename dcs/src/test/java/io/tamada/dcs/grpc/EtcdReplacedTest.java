@@ -62,13 +62,10 @@ final class EtcdReplacedTest {
             until(() -> cluster.moveLeader(old.clientUrl(), id, TIMEOUT));
             long leaving = former.id();
             // The removed member can stop before it answers, so the list decides.
-            until(
-                    () -> {
-                        EtcdResult<Members> removed = cluster.remove(leaving, TIMEOUT);
-                        return removed instanceof EtcdResult.Done
-                                ? removed
-                                : onlyMember(cluster, id);
-                    });
+            until(() -> {
+                EtcdResult<Members> removed = cluster.remove(leaving, TIMEOUT);
+                return removed instanceof EtcdResult.Done ? removed : onlyMember(cluster, id);
+            });
             old.kill();
             woken.drainPermits();
             awaitWrite(etcd);
@@ -110,13 +107,12 @@ final class EtcdReplacedTest {
     }
 
     private static void awaitWrite(EtcdConnection etcd) throws InterruptedException {
-        until(
-                () -> {
-                    KvResult<?> result = put(etcd);
-                    return result instanceof KvResult.Answered
-                            ? new EtcdResult.Done<>(true)
-                            : new EtcdResult.Refused<>(result.toString());
-                });
+        until(() -> {
+            KvResult<?> result = put(etcd);
+            return result instanceof KvResult.Answered
+                    ? new EtcdResult.Done<>(true)
+                    : new EtcdResult.Refused<>(result.toString());
+        });
     }
 
     private static EtcdClientSettings searching(HostPort named) {

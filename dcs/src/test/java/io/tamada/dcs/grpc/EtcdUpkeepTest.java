@@ -114,10 +114,9 @@ final class EtcdUpkeepTest {
             again.awaitReady();
             assertThat(etcd.cluster().status("http://" + again.address(), TIMEOUT))
                     .as("the learner has not replayed the writes that filled etcd")
-                    .matches(
-                            it ->
-                                    it instanceof EtcdResult.Done<EtcdMemberStatus>(var status)
-                                            && status.databaseBytes() < WORTH);
+                    .matches(it ->
+                            it instanceof EtcdResult.Done<EtcdMemberStatus>(var status)
+                                    && status.databaseBytes() < WORTH);
         }
     }
 

@@ -27,6 +27,7 @@ final class EtcdWatchTest {
     private static final Duration AT_ONCE = Duration.ofMillis(500);
 
     private static final Duration AT_LAST = Duration.ofSeconds(10);
+
     /// Long enough for etcd to end the streams that require a leader (three election timeouts).
     private static final Duration WITHOUT_A_LEADER = Duration.ofSeconds(4);
 

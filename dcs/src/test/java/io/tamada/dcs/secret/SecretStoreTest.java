@@ -3,11 +3,9 @@ package io.tamada.dcs.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.contract.FaultyKv;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class SecretStoreTest {
 
@@ -31,7 +31,6 @@ class SecretStoreTest {
     private static final String VALUE = "s3 key: \"é\" 😀\n";
     private static final int ITERATIONS = 10;
     private static final ClusterKeys KEYS = new ClusterKeys("service", "main");
-    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     @TempDir Path root;
     private final SingleKeyEtcd etcd = new SingleKeyEtcd();
@@ -46,7 +45,7 @@ class SecretStoreTest {
     }
 
     private ObjectNode document() throws IOException {
-        return (ObjectNode) MAPPER.readTree(etcd.text());
+        return (ObjectNode) Json.MAPPER.readTree(etcd.text());
     }
 
     private void edit(Consumer<ObjectNode> change) throws IOException {
@@ -65,13 +64,13 @@ class SecretStoreTest {
     @Test
     void aChangeOfTheSecretKeepsTheSalt() throws SecretStoreException, IOException {
         populate();
-        String salt = document().at("/wrapped_key/salt").asText();
+        String salt = document().at("/wrapped_key/salt").asString("");
 
         agent("db1", NEW).refresh(false);
         agent("db2", NEW).replaceDataKey("temporary");
 
         assertOpensOnlyWith(NEW, OLD);
-        assertThat(document().at("/wrapped_key/salt").asText()).isEqualTo(salt);
+        assertThat(document().at("/wrapped_key/salt").asString("")).isEqualTo(salt);
     }
 
     @Test
@@ -137,7 +136,7 @@ class SecretStoreTest {
 
         assertThat(etcd.text()).doesNotContain("hush", OLD, dataKey);
         List<String> values =
-                document().path("values").valueStream().map(JsonNode::asText).toList();
+                document().path("values").valueStream().map(JsonNode::asString).toList();
         assertThat(values)
                 .doesNotHaveDuplicates()
                 .map(text -> new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8))
@@ -199,7 +198,7 @@ class SecretStoreTest {
     @Test
     void aValueThatWasChangedTruncatedOrMovedIsRejected() throws Exception {
         populate();
-        byte[] sealed = Base64.getDecoder().decode(document().at("/values/a").asText());
+        byte[] sealed = Base64.getDecoder().decode(document().at("/values/a").asString(""));
         for (int index = 0; index < sealed.length; index++) {
             byte[] changed = sealed.clone();
             changed[index] ^= 1;
@@ -298,15 +297,14 @@ class SecretStoreTest {
     }
 
     private void concurrently(StoreUse other) {
-        etcd.beforeEachWrite(
-                () -> {
-                    etcd.beforeEachWrite(() -> {});
-                    try {
-                        other.run();
-                    } catch (SecretStoreException failure) {
-                        throw new AssertionError(failure);
-                    }
-                });
+        etcd.beforeEachWrite(() -> {
+            etcd.beforeEachWrite(() -> {});
+            try {
+                other.run();
+            } catch (SecretStoreException failure) {
+                throw new AssertionError(failure);
+            }
+        });
     }
 
     @Test
@@ -318,7 +316,7 @@ class SecretStoreTest {
         command(OLD).removeIf("b"::equals);
         agent("db1", NEW).refresh(false);
 
-        assertThat(document().at("/later/field").asInt()).isEqualTo(1);
+        assertThat(document().at("/later/field").asInt(0)).isEqualTo(1);
     }
 
     @Test

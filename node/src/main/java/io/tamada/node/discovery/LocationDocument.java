@@ -1,10 +1,5 @@
 package io.tamada.node.discovery;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.membership.DiscoveryResult.Location;
 import io.tamada.platform.json.BoundedJson;
 import java.time.Instant;
@@ -15,6 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Parses the response to `GET /apps/location/NAME`. A single invalid row makes the whole response
 /// unusable, because a node that is missing from the list is considered absent.
@@ -34,9 +34,9 @@ final class LocationDocument {
 
     private static final ObjectMapper JSON =
             BoundedJson.mapper()
-                    .build()
-                    .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build();
 
     private LocationDocument() {}
 
@@ -55,13 +55,13 @@ final class LocationDocument {
         JsonNode root;
         try {
             root = JSON.readTree(text);
-        } catch (JsonProcessingException other) {
+        } catch (JacksonException other) {
             throw new UnusableResponseException("not JSON: '" + shown(text) + "'");
         }
-        String status = root.path("status").asText();
+        String status = root.path("status").asString("");
         JsonNode data = root.path("data");
         if (!status.equals("success")) {
-            String message = data.path("message").asText();
+            String message = data.path("message").asString("");
             throw new UnusableResponseException(
                     "status '"
                             + shown(status)
@@ -76,7 +76,7 @@ final class LocationDocument {
         }
         Map<String, Long> expiries = new LinkedHashMap<>();
         for (JsonNode row : data) {
-            String name = row.path("name").asText();
+            String name = row.path("name").asString("");
             if (!name.equals(application)) {
                 throw new UnusableResponseException(
                         "a row belongs to the application '"
@@ -93,7 +93,7 @@ final class LocationDocument {
     }
 
     private static String host(JsonNode ip) throws UnusableResponseException {
-        Matcher address = ADDRESS.matcher(ip.isTextual() ? ip.asText() : "");
+        Matcher address = ADDRESS.matcher(ip.isString() ? ip.asString("") : "");
         if (address.matches()) {
             for (int group = 1; group <= address.groupCount(); group++) {
                 if (address.group(group) != null) {
@@ -102,7 +102,7 @@ final class LocationDocument {
             }
         }
         throw new UnusableResponseException(
-                "a row has the invalid address '" + shown(ip.asText()) + "'");
+                "a row has the invalid address '" + shown(ip.asString("")) + "'");
     }
 
     private static long expiry(JsonNode moment) throws UnusableResponseException {
@@ -110,10 +110,10 @@ final class LocationDocument {
             return 0;
         }
         try {
-            return Instant.parse(moment.asText()).toEpochMilli();
+            return Instant.parse(moment.asString("")).toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException other) {
             throw new UnusableResponseException(
-                    "a row has the invalid expiry time '" + shown(moment.asText()) + "'");
+                    "a row has the invalid expiry time '" + shown(moment.asString("")) + "'");
         }
     }
 

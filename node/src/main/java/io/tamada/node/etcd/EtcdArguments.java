@@ -119,6 +119,7 @@ final class EtcdArguments {
 
     /// In a container, the loopback listener does not use TLS, so that `etcdctl` works there
     /// without options.
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<String> clientListeners(NodeAddress self, List<String> own) {
         int port = self.etcdClientPort();
         if (isLoopback(self.host())) {

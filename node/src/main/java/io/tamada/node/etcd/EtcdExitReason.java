@@ -1,17 +1,16 @@
 package io.tamada.node.etcd;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// Extracts the reason why etcd exited from its JSON log lines. The last line is often not the one
 /// that gives the reason.
 final class EtcdExitReason {
 
     private static final Set<String> SEVERE = Set.of("fatal", "panic", "error", "dpanic");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private EtcdExitReason() {}
 
@@ -30,13 +29,13 @@ final class EtcdExitReason {
 
     private static String reason(String line) {
         try {
-            JsonNode entry = line.startsWith("{") ? JSON.readTree(line) : null;
-            if (entry == null || !SEVERE.contains(entry.path("level").asText())) {
+            JsonNode entry = line.startsWith("{") ? Json.MAPPER.readTree(line) : null;
+            if (entry == null || !SEVERE.contains(entry.path("level").asString(""))) {
                 return "";
             }
-            String error = entry.path("error").asText();
-            return entry.path("msg").asText() + (error.isEmpty() ? "" : ": " + error);
-        } catch (JsonProcessingException torn) {
+            String error = entry.path("error").asString("");
+            return entry.path("msg").asString("") + (error.isEmpty() ? "" : ": " + error);
+        } catch (JacksonException torn) {
             return "";
         }
     }

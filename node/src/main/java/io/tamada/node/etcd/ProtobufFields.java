@@ -61,17 +61,15 @@ final class ProtobufFields {
 
     byte[] encode() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        numbers.forEach(
-                (field, value) -> {
-                    writeVarint(out, (field.longValue() << 3) | VARINT);
-                    writeVarint(out, value);
-                });
-        strings.forEach(
-                (field, value) -> {
-                    writeVarint(out, (field.longValue() << 3) | BYTES);
-                    writeVarint(out, value.length);
-                    out.writeBytes(value);
-                });
+        numbers.forEach((field, value) -> {
+            writeVarint(out, (field.longValue() << 3) | VARINT);
+            writeVarint(out, value);
+        });
+        strings.forEach((field, value) -> {
+            writeVarint(out, (field.longValue() << 3) | BYTES);
+            writeVarint(out, value.length);
+            out.writeBytes(value);
+        });
         return out.toByteArray();
     }
 

@@ -68,6 +68,7 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
 
     /// Whether a restart has been requested, so that the member loads the CA file again.
     private boolean reloadsCa;
+
     private Deadline nextListenerCheck = Deadline.PASSED;
 
     private @Nullable EtcdBinary binary;

@@ -159,20 +159,17 @@ class DiscoverySourcesTest {
     void anAnswerWithoutAnEndIsCutOff() throws Exception {
         try (ServerSocket endless = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual()
-                    .start(
-                            () -> {
-                                try (Socket client = endless.accept()) {
-                                    OutputStream out = client.getOutputStream();
-                                    out.write(
-                                            "HTTP/1.1 200 OK\r\n\r\n"
-                                                    .getBytes(StandardCharsets.UTF_8));
-                                    while (true) {
-                                        out.write(new byte[8192]);
-                                    }
-                                } catch (IOException over) {
-                                    // The asker has had enough.
-                                }
-                            });
+                    .start(() -> {
+                        try (Socket client = endless.accept()) {
+                            OutputStream out = client.getOutputStream();
+                            out.write("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+                            while (true) {
+                                out.write(new byte[8192]);
+                            }
+                        } catch (IOException over) {
+                            // The asker has had enough.
+                        }
+                    });
             assertThat(of("pg", endless.getLocalPort()).discover(TIMEOUT).getFirst())
                     .isInstanceOfSatisfying(
                             Unusable.class,
@@ -184,17 +181,16 @@ class DiscoverySourcesTest {
     void whoTricklesGetsNoMoreTimeThanOthers() throws Exception {
         try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual()
-                    .start(
-                            () -> {
-                                try (Socket client = slow.accept()) {
-                                    while (true) {
-                                        client.getOutputStream().write('H');
-                                        Thread.sleep(50);
-                                    }
-                                } catch (IOException | InterruptedException over) {
-                                    // The asker has had enough.
-                                }
-                            });
+                    .start(() -> {
+                        try (Socket client = slow.accept()) {
+                            while (true) {
+                                client.getOutputStream().write('H');
+                                Thread.sleep(50);
+                            }
+                        } catch (IOException | InterruptedException over) {
+                            // The asker has had enough.
+                        }
+                    });
             long began = System.nanoTime();
             assertThat(of("pg", slow.getLocalPort()).discover(SHORT).getFirst())
                     .isInstanceOf(Unusable.class);

@@ -51,11 +51,10 @@ final class SupervisedEtcdTest {
                             response -> response instanceof EtcdResult.Done);
             assertThat(founded.members())
                     .singleElement()
-                    .satisfies(
-                            member -> {
-                                assertThat(member.name()).isEqualTo(one.id.value());
-                                assertThat(member.clientUrls()).containsExactly(one.clientUrl());
-                            });
+                    .satisfies(member -> {
+                        assertThat(member.name()).isEqualTo(one.id.value());
+                        assertThat(member.clientUrls()).containsExactly(one.clientUrl());
+                    });
             two.asks(one);
             Members added =
                     until(

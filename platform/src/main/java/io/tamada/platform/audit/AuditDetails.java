@@ -1,10 +1,10 @@
 package io.tamada.platform.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /// Describes the arguments of a request or a command for the audit log. Any argument may contain a
 /// secret, so a value is shown only if the name of its argument is known to be harmless.
@@ -55,12 +55,12 @@ public final class AuditDetails {
                             ",",
                             value.valueStream()
                                     .limit(MAX_ARGUMENTS)
-                                    .map(JsonNode::asText)
+                                    .map(item -> item.asString(""))
                                     .toList()));
         } else if (value.isNull() || value.isBoolean()) {
             addText(name + "=" + value);
         } else {
-            add(name, value.asText());
+            add(name, value.asString(""));
         }
     }
 

@@ -151,11 +151,8 @@ final class HttpMessageCodec implements AutoCloseable {
         }
         SortedMap<String, String> headers = new TreeMap<>();
         complete.headers()
-                .forEach(
-                        header ->
-                                headers.put(
-                                        header.getKey().toLowerCase(Locale.ROOT),
-                                        header.getValue()));
+                .forEach(header ->
+                        headers.put(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
         return new WebResponse(complete.status().code(), headers, text);
     }
 

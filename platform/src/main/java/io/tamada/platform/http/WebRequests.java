@@ -100,10 +100,8 @@ public final class WebRequests {
     public List<WebResult> send(List<Member> members, PeerRequest request, Duration timeout) {
         return round.send(
                 members.stream()
-                        .map(
-                                member ->
-                                        new PeerRound.PeerTarget(
-                                                member.name().value(), member.apiUrl()))
+                        .map(member ->
+                                new PeerRound.PeerTarget(member.name().value(), member.apiUrl()))
                         .toList(),
                 authorized(request),
                 timeout,

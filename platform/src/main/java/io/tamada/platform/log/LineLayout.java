@@ -1,7 +1,6 @@
 package io.tamada.platform.log;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -12,6 +11,8 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
 
 /// Formats a log record, either with a pattern of Python placeholders such as `%(levelname)-8s` or
 /// as JSON.
@@ -26,7 +27,7 @@ final class LineLayout {
     private final DateTimeFormatter time;
     private final ZoneId zone = ZoneId.systemDefault();
     private final String process = Long.toString(ProcessHandle.current().pid());
-    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectMapper json = Json.MAPPER;
 
     LineLayout(LogSettings settings) {
         this.settings = settings;
@@ -86,7 +87,7 @@ final class LineLayout {
         fields.putAll(settings.staticFields());
         try {
             return json.writeValueAsString(fields);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalStateException("cannot write a log record as JSON", e);
         }
     }

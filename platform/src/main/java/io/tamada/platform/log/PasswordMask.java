@@ -26,7 +26,8 @@ public final class PasswordMask {
                     """
                     (?ix) (?:passw(?:or)?d(?!_encryption)|passphrase|secret|token|(?:api|access)_?key) \\w{0,30}+
                     (?: "? \\s*+ (?:=>?|:=|\\bto\\b)? \\s*+ (?<quoted>(?=(?:e|u&)?'|\\$(?:[a-z_]\\w*+)?\\$))
-                      | \\s*+=\\s*+(?![$>]) )""");
+                      | \\s*+=\\s*+(?![$>]) )\
+                    """);
 
     private static final Pattern SIMPLE_LITERAL = Pattern.compile("'[^'\\\\]++'(?!\\s*+')");
 

@@ -55,10 +55,9 @@ public final class Privileges {
         Thread.ofPlatform()
                 .daemon()
                 .name("linker-warm-up")
-                .start(
-                        () -> {
-                            var _ = PrivilegesCalls.userById(ROOT);
-                        });
+                .start(() -> {
+                    var _ = PrivilegesCalls.userById(ROOT);
+                });
     }
 
     public static boolean isRoot() throws IOException {

@@ -24,10 +24,8 @@ final class ByteSizes {
     static @Nullable Long parseAnySpelling(String text) {
         return parse(
                 ANY_UNIT.matcher(text)
-                        .replaceFirst(
-                                unit ->
-                                        unit.group(1).toUpperCase(Locale.ROOT).replace('K', 'k')
-                                                + "B"));
+                        .replaceFirst(unit ->
+                                unit.group(1).toUpperCase(Locale.ROOT).replace('K', 'k') + "B"));
     }
 
     /// Returns the number of bytes, or null if the text is not a number with an optional unit.

@@ -1,6 +1,5 @@
 package io.tamada.platform.settings;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.ConfiguredRole;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Declares the built-in settings of the dynamic configuration. Their defaults are those of
 /// [ClusterConfig#DEFAULTS], on which the decision core and the simulator run.
@@ -187,12 +187,11 @@ public final class ClusterSettings {
 
     public static final List<SettingDefinition<Boolean>> MANAGE_STANDBY_SLOTS =
             Stream.of("manage_synchronized_standby_slots", "dynamic_synchronized_standby_slots")
-                    .map(
-                            name ->
-                                    CATALOG.declare(name, SettingType.BOOLEAN)
-                                            .takesEffect(SettingEffect.NONE)
-                                            .describedAs(
-                                                    "Tamada [refuses](patroni-differences.md#refused-settings) this setting of Patroni unless it is false."))
+                    .map(name ->
+                            CATALOG.declare(name, SettingType.BOOLEAN)
+                                    .takesEffect(SettingEffect.NONE)
+                                    .describedAs(
+                                            "Tamada [refuses](patroni-differences.md#refused-settings) this setting of Patroni unless it is false."))
                     .toList();
 
     public static final SettingDefinition<Boolean> PAUSE =

@@ -40,18 +40,15 @@ class WebClientTest {
     /// Answers one connection, and returns everything that the client has sent on it.
     private FutureTask<String> serve(String response) {
         FutureTask<String> request =
-                new FutureTask<>(
-                        () -> {
-                            try (Socket client = server.accept()) {
-                                InputStream in = client.getInputStream();
-                                char first = (char) in.read();
-                                client.getOutputStream()
-                                        .write(response.getBytes(StandardCharsets.UTF_8));
-                                client.shutdownOutput();
-                                return first
-                                        + new String(in.readAllBytes(), StandardCharsets.UTF_8);
-                            }
-                        });
+                new FutureTask<>(() -> {
+                    try (Socket client = server.accept()) {
+                        InputStream in = client.getInputStream();
+                        char first = (char) in.read();
+                        client.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
+                        client.shutdownOutput();
+                        return first + new String(in.readAllBytes(), StandardCharsets.UTF_8);
+                    }
+                });
         Thread.ofPlatform().daemon().start(request);
         return request;
     }
@@ -139,15 +136,12 @@ class WebClientTest {
     void aProxyThatRefusesATunnelLearnsOnlyTheHost() throws Exception {
         FutureTask<String> received = serve("HTTP/1.1 407 Login\r\nContent-Length: 0\r\n\r\n");
 
-        assertThatThrownBy(
-                        () ->
-                                proxied()
-                                        .send(
-                                                WebRequest.of(
-                                                        "POST",
-                                                        "https://receiver.invalid/token",
-                                                        "{}"),
-                                                AMPLE))
+        assertThatThrownBy(() ->
+                        proxied()
+                                .send(
+                                        WebRequest.of(
+                                                "POST", "https://receiver.invalid/token", "{}"),
+                                        AMPLE))
                 .hasMessage("the proxy refused the tunnel with HTTP status 407");
 
         assertThat(received.get())
@@ -175,10 +169,8 @@ class WebClientTest {
         WebClient client = WebClient.DEFAULT.withConnectTimeout(Duration.ofMillis(100));
 
         IOException failure =
-                catchIOException(
-                        () ->
-                                client.send(
-                                        WebRequest.of("POST", "https://" + authority, ""), AMPLE));
+                catchIOException(() ->
+                        client.send(WebRequest.of("POST", "https://" + authority, ""), AMPLE));
 
         assertThat(WebFailures.isTimeout(failure)).isTrue();
         assertThat(WebFailures.wasNotSent(failure)).isTrue();
@@ -211,12 +203,11 @@ class WebClientTest {
         Thread.ofPlatform()
                 .daemon()
                 .start(
-                        new FutureTask<>(
-                                () -> {
-                                    try (Socket client = server.accept()) {
-                                        return client.getInputStream().readNBytes(bytes);
-                                    }
-                                }));
+                        new FutureTask<>(() -> {
+                            try (Socket client = server.accept()) {
+                                return client.getInputStream().readNBytes(bytes);
+                            }
+                        }));
     }
 
     @Test

@@ -3,10 +3,10 @@ package io.tamada.platform.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.ObjectMapper;
 
 class BoundedJsonTest {
 
@@ -26,8 +26,9 @@ class BoundedJsonTest {
 
     @Test
     void noNameIsKeptFromOneDocumentToTheNext() throws IOException {
-        String first = mapper.readTree("{\"name\":1}").fieldNames().next();
+        String first = mapper.readTree("{\"name\":1}").propertyNames().iterator().next();
 
-        assertThat(mapper.readTree("{\"name\":2}").fieldNames().next()).isNotSameAs(first);
+        assertThat(mapper.readTree("{\"name\":2}").propertyNames().iterator().next())
+                .isNotSameAs(first);
     }
 }

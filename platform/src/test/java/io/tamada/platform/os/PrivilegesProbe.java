@@ -16,14 +16,13 @@ final class PrivilegesProbe {
     public static void main(String[] arguments) throws Exception {
         CountDownLatch end = new CountDownLatch(1);
         Thread bystander =
-                new Thread(
-                        () -> {
-                            try {
-                                end.await();
-                            } catch (InterruptedException _) {
-                                Thread.currentThread().interrupt();
-                            }
-                        });
+                new Thread(() -> {
+                    try {
+                        end.await();
+                    } catch (InterruptedException _) {
+                        Thread.currentThread().interrupt();
+                    }
+                });
         bystander.start();
         String directoryBefore = Path.of("").toAbsolutePath().toString();
         Privileges.DropResult result = Privileges.dropFor(Path.of(arguments[0]));

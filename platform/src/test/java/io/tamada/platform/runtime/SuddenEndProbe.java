@@ -18,10 +18,9 @@ final class SuddenEndProbe {
         }
         Thread.ofPlatform()
                 .name("deadman")
-                .start(
-                        () -> {
-                            throw new IllegalStateException("/proc cannot be read");
-                        });
+                .start(() -> {
+                    throw new IllegalStateException("/proc cannot be read");
+                });
         live();
     }
 

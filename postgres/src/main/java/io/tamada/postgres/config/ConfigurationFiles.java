@@ -197,11 +197,10 @@ public final class ConfigurationFiles {
     }
 
     private static void tunedLines(StringBuilder text, Map<String, String> tuned) {
-        tuned.forEach(
-                (name, value) ->
-                        text.append(ParameterFiles.line(name, value))
-                                .append(ParameterFiles.TUNED)
-                                .append('\n'));
+        tuned.forEach((name, value) ->
+                text.append(ParameterFiles.line(name, value))
+                        .append(ParameterFiles.TUNED)
+                        .append('\n'));
     }
 
     private static void line(StringBuilder text, String name, String value) {

@@ -90,11 +90,10 @@ public record DataRequirements(List<Requirement> all) {
     public static List<String> unmet(InstanceSettings settings, PostgresSection wanted)
             throws IOException {
         return lacking(settings, wanted, ServerParameters.of(settings, wanted, Map.of())).stream()
-                .map(
-                        need ->
-                                ("postgresql.parameters.%s: PostgreSQL would not start with a"
-                                                + " value below %s, because the data directory contains %s")
-                                        .formatted(need.parameter(), need.minimum(), need.why()))
+                .map(need ->
+                        ("postgresql.parameters.%s: PostgreSQL would not start with a"
+                                        + " value below %s, because the data directory contains %s")
+                                .formatted(need.parameter(), need.minimum(), need.why()))
                 .toList();
     }
 

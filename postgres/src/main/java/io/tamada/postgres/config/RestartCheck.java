@@ -57,6 +57,7 @@ public final class RestartCheck {
     ///
     /// @return a sentence for each reason why the server would not start; empty if it would.
     /// @throws IOException if the check gives no result.
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<String> whyNoStart() throws IOException, InterruptedException {
         Path data = settings.dataDirectory();
         if (!configuration.isKnown() || Files.notExists(data.resolve("PG_VERSION"))) {

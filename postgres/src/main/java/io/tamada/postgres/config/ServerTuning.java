@@ -1,9 +1,9 @@
 package io.tamada.postgres.config;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.ClusterConfig.TuningSettings;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.postgres.tuning.NodeResources;
 import io.tamada.postgres.tuning.ResourceProbe;
@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /// Provides the tuned parameters for the configuration file of a server.
 ///
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerTuning {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerTuning.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// @param settings those with which the node was measured.
     public record Measurement(TuningSettings settings, NodeResources resources) {}
@@ -55,8 +55,8 @@ public final class ServerTuning {
     /// Returns the measurement for which the server is tuned; null if there is none.
     public @Nullable Measurement saved() {
         try {
-            return JSON.readValue(file().toFile(), Measurement.class);
-        } catch (IOException absentOrDamaged) {
+            return Json.MAPPER.readValue(file().toFile(), Measurement.class);
+        } catch (JacksonException absentOrDamaged) {
             return null;
         }
     }
@@ -99,8 +99,8 @@ public final class ServerTuning {
                     known.resources().memorySource(),
                     known.resources().processors());
             try {
-                var _ = DurableFiles.replace(file(), JSON.writeValueAsString(known));
-            } catch (IOException failure) {
+                var _ = DurableFiles.replace(file(), Json.MAPPER.writeValueAsString(known));
+            } catch (IOException | JacksonException failure) {
                 // A full disk must not prevent a start.
                 LOG.debug("{} could not be saved: {}", file(), failure.toString());
             }

@@ -131,6 +131,7 @@ public final class StartTrial {
     /// from ALTER SYSTEM and included files.
     ///
     /// @throws IOException if the trial gives no result.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> ofNextStart(
             InstanceSettings settings,
             Path above,

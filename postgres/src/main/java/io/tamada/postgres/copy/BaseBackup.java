@@ -226,10 +226,8 @@ public final class BaseBackup {
                 ? null
                 : operation
                         .await(repository)
-                        .map(
-                                it ->
-                                        new RepositoryClone(
-                                                instance, it, operation, upstream, streamsFrom))
+                        .map(it ->
+                                new RepositoryClone(instance, it, operation, upstream, streamsFrom))
                         .orElse(null);
     }
 

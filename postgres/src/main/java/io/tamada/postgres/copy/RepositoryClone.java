@@ -242,11 +242,10 @@ final class RepositoryClone {
             }
             addWal(plan);
             var _ =
-                    onSource(
-                            connection -> {
-                                new SourceConfigFiles(connection).copyTo(data);
-                                return true;
-                            });
+                    onSource(connection -> {
+                        new SourceConfigFiles(connection).copyTo(data);
+                        return true;
+                    });
             operation.progress("writing the restored files to disk");
             Tool.ToolResult synced =
                     run(instance.settings().binary("initdb"), "--sync-only", "--pgdata=" + data);
@@ -290,11 +289,10 @@ final class RepositoryClone {
         ArchiveEnd end = operation.await(() -> plan.backup().fetchWal(facts, wal));
         requireContinuation(facts.upstream(), end);
         var _ =
-                onUpstream(
-                        connection -> {
-                            facts.upstream().copyHistoryFiles(connection, wal);
-                            return true;
-                        });
+                onUpstream(connection -> {
+                    facts.upstream().copyHistoryFiles(connection, wal);
+                    return true;
+                });
     }
 
     private Tool.ToolResult run(Object... words) throws IOException, InterruptedException {

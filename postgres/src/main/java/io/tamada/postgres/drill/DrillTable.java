@@ -41,8 +41,9 @@ public final class DrillTable implements AutoCloseable {
             RoleProvision.provide(session, role, "NOINHERIT");
             statement.execute(
                     """
-                CREATE SCHEMA tamada_drill; CREATE TABLE tamada_drill.writes (id uuid);
-                GRANT USAGE ON SCHEMA tamada_drill TO tamada_drill; GRANT INSERT ON tamada_drill.writes TO tamada_drill""");
+                    CREATE SCHEMA tamada_drill; CREATE TABLE tamada_drill.writes (id uuid);
+                    GRANT USAGE ON SCHEMA tamada_drill TO tamada_drill; GRANT INSERT ON tamada_drill.writes TO tamada_drill\
+                    """);
         } catch (SQLException failure) {
             throw failed("created", failure);
         }

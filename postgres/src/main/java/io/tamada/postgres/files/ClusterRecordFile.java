@@ -1,9 +1,5 @@
 package io.tamada.postgres.files;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -12,6 +8,7 @@ import io.tamada.core.port.ClusterRecords;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.FileFailure;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -31,6 +28,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Stores the cluster record in a file next to the data directory. A separate thread writes it,
 /// because a hung disk must not block the HA loop.
@@ -40,7 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecordFile.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String FILE = "cluster.json";
     private static final String PATRONIS_FILE = "patroni.dynamic.json";
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -93,11 +92,12 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     private static ClusterRecord withoutPause(ClusterRecord record) {
         try {
             return record.configJson() != null
-                            && JSON.readTree(record.configJson()) instanceof ObjectNode config
+                            && Json.MAPPER.readTree(record.configJson())
+                                    instanceof ObjectNode config
                             && config.remove("pause") != null
                     ? record.withConfigJson(config.toString())
                     : record;
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return record;
         }
     }
@@ -163,11 +163,11 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     /// Returns null if the text names no owner.
     private static @Nullable Owner ownerOf(String text) {
         try {
-            JsonNode json = JSON.readTree(text);
-            return json.path("scope").isTextual() && json.path("member").isTextual()
-                    ? new Owner(json.get("scope").asText(), json.get("member").asText())
+            JsonNode json = Json.MAPPER.readTree(text);
+            return json.path("scope").isString() && json.path("member").isString()
+                    ? new Owner(json.get("scope").asString(""), json.get("member").asString(""))
                     : null;
-        } catch (JsonProcessingException unreadable) {
+        } catch (JacksonException unreadable) {
             return null;
         }
     }
@@ -255,7 +255,7 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     }
 
     private String encode(ClusterRecord record) {
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = Json.MAPPER.createObjectNode();
         json.put("scope", scope);
         json.put("member", member.value());
         SystemIdentifier system = record.system();
@@ -294,8 +294,8 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
             reported.put("quorum", sync.quorum());
         }
         try {
-            return JSON.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
-        } catch (JsonProcessingException impossible) {
+            return Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
+        } catch (JacksonException impossible) {
             throw new IllegalStateException("a JSON tree can always be serialized", impossible);
         }
     }
@@ -304,31 +304,33 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     private static @Nullable ClusterRecord decode(
             String text, Path file, String scope, MemberName member) {
         try {
-            JsonNode json = JSON.readTree(text);
-            if (!scope.equals(json.path("scope").asText())
-                    || !member.value().equals(json.path("member").asText())) {
+            JsonNode json = Json.MAPPER.readTree(text);
+            if (!scope.equals(json.path("scope").asString(""))
+                    || !member.value().equals(json.path("member").asString(""))) {
                 LOG.warn("Ignoring {}, because it is not the cluster record of this member", file);
                 return null;
             }
             SortedMap<String, String> members = new TreeMap<>();
             for (Map.Entry<String, JsonNode> entry : json.path("members").properties()) {
-                members.put(entry.getKey(), entry.getValue().asText());
+                members.put(entry.getKey(), entry.getValue().asString(""));
             }
             return new ClusterRecord(
-                    json.has("system") ? new SystemIdentifier(json.get("system").asText()) : null,
+                    json.has("system")
+                            ? new SystemIdentifier(json.get("system").asString(""))
+                            : null,
                     members,
-                    json.has("leader") ? new MemberName(json.get("leader").asText()) : null,
-                    json.has("leader_conn_url") ? json.get("leader_conn_url").asText() : null,
+                    json.has("leader") ? new MemberName(json.get("leader").asString("")) : null,
+                    json.has("leader_conn_url") ? json.get("leader_conn_url").asString("") : null,
                     new Timeline(json.path("timeline").asInt(1)),
-                    json.path("revision").asLong(),
-                    json.has("config") ? json.get("config").asText() : null,
+                    json.path("revision").asLong(0),
+                    json.has("config") ? json.get("config").asString("") : null,
                     new ClusterRecord.RecordedFailsafe(
-                            json.path("failsafe_mode").asBoolean(),
-                            Duration.ofMillis(json.path("ttl_ms").asLong()),
-                            json.path("released").asBoolean()),
+                            json.path("failsafe_mode").asBoolean(false),
+                            Duration.ofMillis(json.path("ttl_ms").asLong(0)),
+                            json.path("released").asBoolean(false)),
                     leaderState(json),
-                    json.path("pinned").asBoolean());
-        } catch (JsonProcessingException | IllegalArgumentException unreadable) {
+                    json.path("pinned").asBoolean(false));
+        } catch (JacksonException | IllegalArgumentException unreadable) {
             LOG.warn("{} cannot be read: {}", file, unreadable.getMessage());
             return null;
         }
@@ -337,14 +339,14 @@ public final class ClusterRecordFile implements ClusterRecords, AutoCloseable {
     private static ClusterRecord.LastLeaderState leaderState(JsonNode json) {
         JsonNode sync = json.path("sync");
         List<String> standbys = new ArrayList<>();
-        sync.path("standbys").forEach(name -> standbys.add(name.asText()));
+        sync.path("standbys").forEach(name -> standbys.add(name.asString("")));
         return new ClusterRecord.LastLeaderState(
-                new Lsn(json.path("leader_optime").asLong()),
+                new Lsn(json.path("leader_optime").asLong(0)),
                 sync.isObject()
                         ? new SyncState(
-                                sync.path("leader").textValue(),
+                                sync.path("leader").stringValue(null),
                                 standbys,
-                                sync.path("quorum").asInt())
+                                sync.path("quorum").asInt(0))
                         : null,
                 new Timeline(json.path("taken_timeline").asInt(1)));
     }

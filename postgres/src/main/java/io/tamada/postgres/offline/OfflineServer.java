@@ -152,27 +152,22 @@ public record OfflineServer(
     public void replaceSettings(Map<String, @Nullable String> values) throws IOException {
         var removed = new StringBuilder(ARCHIVE_PARAMETER + "|" + RECOVERY_PARAMETER);
         values.keySet()
-                .forEach(
-                        name ->
-                                removed.append("|\\s*")
-                                        .append(Pattern.quote(name))
-                                        .append("[\\s=']"));
+                .forEach(name ->
+                        removed.append("|\\s*").append(Pattern.quote(name)).append("[\\s=']"));
         Pattern parameter = Pattern.compile(removed.toString());
         removeFromAlterSystem(parameter);
         Path base = data.resolve("postgresql.base.conf");
         Path file = Files.exists(base) ? base : data.resolve("postgresql.conf");
         removeLines(file, parameter);
         List<String> lines = new ArrayList<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
-        values.forEach(
-                (name, value) -> {
-                    if (value != null) {
-                        lines.add(
-                                new String(
-                                        ParameterFiles.line(name, value)
-                                                .getBytes(StandardCharsets.UTF_8),
-                                        StandardCharsets.ISO_8859_1));
-                    }
-                });
+        values.forEach((name, value) -> {
+            if (value != null) {
+                lines.add(
+                        new String(
+                                ParameterFiles.line(name, value).getBytes(StandardCharsets.UTF_8),
+                                StandardCharsets.ISO_8859_1));
+            }
+        });
         write(file, lines);
     }
 

@@ -267,13 +267,12 @@ public final class ArchiveBacklog {
     static String of(String command, String segment) {
         return PLACEHOLDER
                 .matcher(command)
-                .replaceAll(
-                        found ->
-                                Matcher.quoteReplacement(
-                                        switch (found.group(1)) {
-                                            case "f" -> segment;
-                                            case "p" -> "pg_wal/" + segment;
-                                            default -> "%";
-                                        }));
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(
+                                switch (found.group(1)) {
+                                    case "f" -> segment;
+                                    case "p" -> "pg_wal/" + segment;
+                                    default -> "%";
+                                }));
     }
 }

@@ -164,12 +164,11 @@ final class ShutdownWatch {
 
     private List<String> finished() {
         List<String> finished = new ArrayList<>();
-        names.forEach(
-                (pid, name) -> {
-                    if (!terminated.contains(pid) && !InstanceProcesses.isAlive(pid)) {
-                        finished.add(name);
-                    }
-                });
+        names.forEach((pid, name) -> {
+            if (!terminated.contains(pid) && !InstanceProcesses.isAlive(pid)) {
+                finished.add(name);
+            }
+        });
         return finished;
     }
 

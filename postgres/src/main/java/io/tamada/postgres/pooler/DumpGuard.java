@@ -58,7 +58,8 @@ public final class DumpGuard {
                     END LOOP;
                     PERFORM pg_sleep(0.001);
                 END LOOP;
-            END $$""";
+            END $$\
+            """;
 
     private DumpGuard() {}
 }

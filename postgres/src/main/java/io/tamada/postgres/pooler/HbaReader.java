@@ -23,40 +23,43 @@ public final class HbaReader {
     /// because its options may hold a password.
     private static final String LINES =
             """
-        WITH rules AS (
-            SELECT r.*, coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) AS file
-            FROM pg_hba_file_rules() WITH ORDINALITY AS r),
-        files AS MATERIALIZED (
-            SELECT file, (pg_stat_file(file)).modification AS changed,
-                   string_to_array(encode(pg_read_binary_file(file), 'escape'), chr(10)) AS lines
-            FROM (SELECT DISTINCT file FROM rules) AS names)
-        SELECT type,
-               CASE WHEN strpos(line, '"' || d || '"') > 0 THEN '"' || d || '"' ELSE d END,
-               CASE WHEN strpos(line, '"' || u || '"') > 0 THEN '"' || u || '"' ELSE u END,
-               address, netmask, CASE WHEN options IS NULL THEN auth_method ELSE 'other' END,
-               current_setting('tamada.client_gate', true),
-               changed > pg_conf_load_time() AND changed <= now()
-        FROM rules LEFT JOIN files USING (file)
-        CROSS JOIN split_part(lines[line_number], '#', 1) AS line
-        LEFT JOIN unnest(database) AS d ON true LEFT JOIN unnest(user_name) AS u ON true
-        ORDER BY ordinality, 2, 3""";
+            WITH rules AS (
+                SELECT r.*, coalesce(to_jsonb(r) ->> 'file_name', current_setting('hba_file')) AS file
+                FROM pg_hba_file_rules() WITH ORDINALITY AS r),
+            files AS MATERIALIZED (
+                SELECT file, (pg_stat_file(file)).modification AS changed,
+                       string_to_array(encode(pg_read_binary_file(file), 'escape'), chr(10)) AS lines
+                FROM (SELECT DISTINCT file FROM rules) AS names)
+            SELECT type,
+                   CASE WHEN strpos(line, '"' || d || '"') > 0 THEN '"' || d || '"' ELSE d END,
+                   CASE WHEN strpos(line, '"' || u || '"') > 0 THEN '"' || u || '"' ELSE u END,
+                   address, netmask, CASE WHEN options IS NULL THEN auth_method ELSE 'other' END,
+                   current_setting('tamada.client_gate', true),
+                   changed > pg_conf_load_time() AND changed <= now()
+            FROM rules LEFT JOIN files USING (file)
+            CROSS JOIN split_part(lines[line_number], '#', 1) AS line
+            LEFT JOIN unnest(database) AS d ON true LEFT JOIN unnest(user_name) AS u ON true
+            ORDER BY ordinality, 2, 3\
+            """;
 
     /// Lets the poolers of the other nodes read the rules. Like the login function, it checks its
     /// caller itself.
     static final String FUNCTION =
             """
-        CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_rules(
-            OUT text, OUT text, OUT text, OUT text, OUT text, OUT text, OUT text, OUT boolean) RETURNS SETOF record
-        LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-            SELECT * FROM (%s) AS lines WHERE session_user = 'tamada_pooler'
-        $$"""
+            CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_rules(
+                OUT text, OUT text, OUT text, OUT text, OUT text, OUT text, OUT text, OUT boolean) RETURNS SETOF record
+            LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+                SELECT * FROM (%s) AS lines WHERE session_user = 'tamada_pooler'
+            $$\
+            """
                     .formatted(LINES);
 
     /// `pg_database_owner` has no members while a client logs in.
     private static final String MEMBERS =
             """
-        SELECT m.rolname FROM pg_roles AS g JOIN pg_roles AS m ON m.rolcanlogin AND pg_has_role(m.oid, g.oid, 'MEMBER')
-        WHERE g.rolname = ? AND g.rolname <> 'pg_database_owner' ORDER BY 1""";
+            SELECT m.rolname FROM pg_roles AS g JOIN pg_roles AS m ON m.rolcanlogin AND pg_has_role(m.oid, g.oid, 'MEMBER')
+            WHERE g.rolname = ? AND g.rolname <> 'pg_database_owner' ORDER BY 1\
+            """;
 
     private @Nullable List<HbaRule> loaded;
     private boolean isBlocked;

@@ -31,6 +31,7 @@ public record HbaRule(
     ///
     /// @param members the members of each group.
     /// @param certain true for clients that certainly match, false for all that may match.
+    @SuppressWarnings("MixedMutabilityReturnType")
     List<ClientMatch> clients(Map<String, List<String>> members, boolean certain) {
         if (type.equals("local") || type.equals("hostgssenc") || database.equals("replication")) {
             return List.of();

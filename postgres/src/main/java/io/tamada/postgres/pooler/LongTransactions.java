@@ -31,6 +31,7 @@ public record LongTransactions(InstanceSettings settings, Sessions sessions) {
 
     /// The open transactions that are older than `age`, the oldest first. The list is empty if the
     /// server does not answer.
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<Transaction> olderThan(Duration age) {
         List<Transaction> found = new ArrayList<>();
         try (Connection session =

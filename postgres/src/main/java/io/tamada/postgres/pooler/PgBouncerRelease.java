@@ -29,10 +29,9 @@ public record PgBouncerRelease(Path binary, int number) {
                                 .map(place -> Path.of(place, "pgbouncer"))
                                 .filter(Files::isExecutable)
                                 .findFirst()
-                                .orElseThrow(
-                                        () ->
-                                                new IOException(
-                                                        "PgBouncer is not installed: install the package pgbouncer, and disable its own service"));
+                                .orElseThrow(() ->
+                                        new IOException(
+                                                "PgBouncer is not installed: install the package pgbouncer, and disable its own service"));
         Matcher version =
                 VERSION.matcher(ShortCommand.run(List.of(binary.toString(), "--version"), ""));
         if (!version.find()) {
@@ -52,10 +51,9 @@ public record PgBouncerRelease(Path binary, int number) {
         long kinds =
                 versions.stream()
                         .flatMap(version -> VERSION.matcher("PgBouncer " + version).results())
-                        .map(
-                                version ->
-                                        new PgBouncerRelease(Path.of(""), number(version))
-                                                .hasAuthDatabase())
+                        .map(version ->
+                                new PgBouncerRelease(Path.of(""), number(version))
+                                        .hasAuthDatabase())
                         .distinct()
                         .count();
         return kinds < 2

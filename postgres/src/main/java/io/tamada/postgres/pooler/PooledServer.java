@@ -44,9 +44,9 @@ public record PooledServer(InstanceSettings settings, Sessions sessions) {
                     rows(
                                     session,
                                     """
-                SELECT current_setting('ssl'), current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
-                       current_setting('ssl_ca_file'), current_setting('ssl_min_protocol_version'),
-                """
+                                    SELECT current_setting('ssl'), current_setting('ssl_cert_file'), current_setting('ssl_key_file'),
+                                           current_setting('ssl_ca_file'), current_setting('ssl_min_protocol_version'),
+                                    """
                                             + ConnectionSlots.COLUMNS)
                             .getFirst();
             Path data = settings.dataDirectory();

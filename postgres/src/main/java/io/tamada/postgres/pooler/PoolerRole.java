@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PoolerRole {
 
     public static final String NAME = "tamada_pooler";
+
     /// This role exists while a changeover keeps applications out of a cluster.
     public static final String LOCK = "tamada_locked_out";
 
@@ -27,17 +28,18 @@ public final class PoolerRole {
     /// has it. A GRANT would be dumped, so the function checks its caller itself.
     public static final String FUNCTION =
             """
-        CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_login(text) RETURNS TABLE (usename text, passwd text)
-        LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-            SELECT rolname::text, rolpassword FROM pg_catalog.pg_authid
-            WHERE session_user = 'tamada_pooler' AND rolname = $1 AND rolcanlogin AND rolpassword IS NOT NULL
-              AND NOT rolsuper AND NOT rolreplication AND coalesce(rolvaliduntil > now(), true)
-        $$;
-        DO $$ BEGIN
-            IF NOT has_database_privilege('tamada_pooler', current_database(), 'CONNECT') THEN
-                EXECUTE format('GRANT CONNECT ON DATABASE %I TO tamada_pooler', current_database());
-            END IF;
-        END $$""";
+            CREATE OR REPLACE FUNCTION pg_catalog.tamada_pooler_login(text) RETURNS TABLE (usename text, passwd text)
+            LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+                SELECT rolname::text, rolpassword FROM pg_catalog.pg_authid
+                WHERE session_user = 'tamada_pooler' AND rolname = $1 AND rolcanlogin AND rolpassword IS NOT NULL
+                  AND NOT rolsuper AND NOT rolreplication AND coalesce(rolvaliduntil > now(), true)
+            $$;
+            DO $$ BEGIN
+                IF NOT has_database_privilege('tamada_pooler', current_database(), 'CONNECT') THEN
+                    EXECUTE format('GRANT CONNECT ON DATABASE %I TO tamada_pooler', current_database());
+                END IF;
+            END $$\
+            """;
 
     private final PooledServer server;
 

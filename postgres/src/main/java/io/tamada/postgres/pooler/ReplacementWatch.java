@@ -51,12 +51,11 @@ public final class ReplacementWatch implements AutoCloseable {
 
     /// @param delay how long the first server is taken for the primary without asking.
     public ReplacementWatch start(Duration delay) {
-        servers.forEach(
-                server ->
-                        Thread.ofPlatform()
-                                .name("pooler-replacement")
-                                .daemon()
-                                .start(() -> watch(server, delay)));
+        servers.forEach(server ->
+                Thread.ofPlatform()
+                        .name("pooler-replacement")
+                        .daemon()
+                        .start(() -> watch(server, delay)));
         return this;
     }
 

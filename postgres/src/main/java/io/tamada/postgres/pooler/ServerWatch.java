@@ -27,11 +27,11 @@ public final class ServerWatch implements TargetWatch {
     /// The login function is missing after a major upgrade, until the leader has created it again.
     private static String obstacleQuery(boolean needsPrimary) {
         return """
-            SELECT CASE WHEN to_regrole('%s') IS NOT NULL THEN 'a changeover has closed the server'
-                        WHEN NOT %s THEN NULL
-                        WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
-                WHEN to_regproc('pg_catalog.tamada_pooler_login') IS NULL THEN 'the server is not set up for the poolers yet' END
-            """
+        SELECT CASE WHEN to_regrole('%s') IS NOT NULL THEN 'a changeover has closed the server'
+                    WHEN NOT %s THEN NULL
+                    WHEN pg_is_in_recovery() THEN 'the server is not a primary yet'
+            WHEN to_regproc('pg_catalog.tamada_pooler_login') IS NULL THEN 'the server is not set up for the poolers yet' END
+        """
                 .formatted(PoolerRole.LOCK, needsPrimary);
     }
 

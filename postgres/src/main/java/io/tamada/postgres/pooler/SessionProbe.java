@@ -19,12 +19,14 @@ record SessionProbe(Connection session, HbaReader hba) implements ServerProbe {
     private static final String LOCKED =
             """
             SELECT datname FROM pg_locks JOIN pg_database AS d ON (classid, objid) = (d.tableoid, d.oid)
-            WHERE locktype = 'object' AND granted AND mode IN ('ShareLock', 'AccessExclusiveLock')""";
+            WHERE locktype = 'object' AND granted AND mode IN ('ShareLock', 'AccessExclusiveLock')\
+            """;
 
     private static final String MAY_CONNECT =
             """
-        SELECT FROM pg_roles AS r, pg_database AS d
-        WHERE rolname = ? AND datname = ? AND rolcanlogin AND datallowconn AND has_database_privilege(r.oid, d.oid, 'CONNECT')""";
+            SELECT FROM pg_roles AS r, pg_database AS d
+            WHERE rolname = ? AND datname = ? AND rolcanlogin AND datallowconn AND has_database_privilege(r.oid, d.oid, 'CONNECT')\
+            """;
 
     @Override
     public ServerLoad load() throws ProbeException {

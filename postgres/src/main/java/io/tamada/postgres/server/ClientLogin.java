@@ -46,12 +46,11 @@ public record ClientLogin(
     public Connection logIn(boolean isReplication) throws SQLException {
         var properties = new Properties();
         role.options()
-                .forEach(
-                        (name, value) -> {
-                            if (name.startsWith("ssl")) {
-                                properties.setProperty(name, value);
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (name.startsWith("ssl")) {
+                        properties.setProperty(name, value);
+                    }
+                });
         if (role.options().containsKey("sslcert")) {
             properties.setProperty("sslfactory", ClientKeys.class.getName());
         }

@@ -31,13 +31,13 @@ final class CollationQuery {
         // All collations of the C library have its version, except for C, C.UTF-8 and POSIX.
         String sql =
                 """
-            SELECT coalesce((SELECT pg_catalog.pg_collation_actual_version(oid)
-                               FROM pg_catalog.pg_collation
-                              WHERE collprovider = 'c' AND collversion IS NOT NULL LIMIT 1), %s),
-                   (SELECT pg_catalog.pg_collation_actual_version(oid) FROM pg_catalog.pg_collation
-                     WHERE collname = 'und-x-icu' LIMIT 1),
-                   pg_catalog.substring(pg_catalog.version(), ' on ([a-z0-9_]+)-')
-            """
+                SELECT coalesce((SELECT pg_catalog.pg_collation_actual_version(oid)
+                                   FROM pg_catalog.pg_collation
+                                  WHERE collprovider = 'c' AND collversion IS NOT NULL LIMIT 1), %s),
+                       (SELECT pg_catalog.pg_collation_actual_version(oid) FROM pg_catalog.pg_collation
+                         WHERE collname = 'und-x-icu' LIMIT 1),
+                       pg_catalog.substring(pg_catalog.version(), ' on ([a-z0-9_]+)-')
+                """
                         .formatted(major < FIRST_WITH_DATABASE_VERSIONS ? "NULL" : OF_DATABASES);
         try (ResultSet row = statement.executeQuery(sql)) {
             row.next();

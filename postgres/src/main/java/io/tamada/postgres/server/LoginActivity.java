@@ -45,14 +45,13 @@ final class LoginActivity {
     /// waits for a lock sleeps.
     static boolean isDelayedByLoad(List<Long> pids) {
         return pids.stream()
-                .anyMatch(
-                        pid -> {
-                            String stat = ProgressCounter.read(pid, "stat");
-                            return !stat.isEmpty()
-                                    && isBusyLogin(
-                                            InstanceProcesses.field(stat, 3),
-                                            ProgressCounter.read(pid, "cmdline"));
-                        });
+                .anyMatch(pid -> {
+                    String stat = ProgressCounter.read(pid, "stat");
+                    return !stat.isEmpty()
+                            && isBusyLogin(
+                                    InstanceProcesses.field(stat, 3),
+                                    ProgressCounter.read(pid, "cmdline"));
+                });
     }
 
     /// A new backend has the command line of the postmaster until it has read the request.

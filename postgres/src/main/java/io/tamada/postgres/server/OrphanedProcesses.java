@@ -113,12 +113,11 @@ public final class OrphanedProcesses {
         postmasters.retainAll(parents.keySet());
         postmasters.removeIf(InstanceProcesses::isBackend);
         List<Long> orphans = new ArrayList<>();
-        parents.forEach(
-                (pid, parent) -> {
-                    if (!postmasters.contains(pid) && !postmasters.contains(parent)) {
-                        orphans.add(pid);
-                    }
-                });
+        parents.forEach((pid, parent) -> {
+            if (!postmasters.contains(pid) && !postmasters.contains(parent)) {
+                orphans.add(pid);
+            }
+        });
         return orphans;
     }
 }

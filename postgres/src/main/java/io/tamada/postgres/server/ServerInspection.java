@@ -1,10 +1,7 @@
 package io.tamada.postgres.server;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.log.PasswordMask;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.platform.process.Tool;
@@ -18,6 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What an operator looks at first on a server: its last lines, and its longest and heaviest
 /// queries.
@@ -32,14 +33,15 @@ public record ServerInspection(InstanceParts instance) {
                      round(extract(epoch FROM clock_timestamp() - xact_start) * 1000) AS ms
               FROM pg_catalog.pg_stat_activity
               WHERE backend_type = 'client backend' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()
-              ORDER BY xact_start LIMIT 10) AS q""";
+              ORDER BY xact_start LIMIT 10) AS q\
+            """;
 
     private static final String SCHEMA =
             "SELECT extnamespace::regnamespace FROM pg_catalog.pg_extension WHERE extname = 'pg_stat_statements'";
 
     /// `heaviest` is there with `pg_stat_statements`; `error` says why something else is not.
     public ObjectNode read() {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.MAPPER;
         ObjectNode all = json.createObjectNode();
         ArrayNode lines = all.putArray("server_log");
         lastLines(instance.settings().dataDirectory()).forEach(lines::add);
@@ -59,7 +61,7 @@ public record ServerInspection(InstanceParts instance) {
                         json.readTree(
                                 Objects.requireNonNull(Sessions.one(session, heaviest(schema)))));
             }
-        } catch (SQLException | JsonProcessingException failure) {
+        } catch (SQLException | JacksonException failure) {
             all.put("error", String.valueOf(failure.getMessage()));
         }
         return all;
@@ -91,9 +93,10 @@ public record ServerInspection(InstanceParts instance) {
 
     private static String heaviest(String schema) {
         return """
-            SELECT coalesce(json_agg(q), '[]') FROM (
-              SELECT calls, round(total_exec_time) AS ms, left(query, 500) AS query
-              FROM %s.pg_stat_statements ORDER BY total_exec_time DESC LIMIT 10) AS q"""
+        SELECT coalesce(json_agg(q), '[]') FROM (
+          SELECT calls, round(total_exec_time) AS ms, left(query, 500) AS query
+          FROM %s.pg_stat_statements ORDER BY total_exec_time DESC LIMIT 10) AS q\
+        """
                 .formatted(schema);
     }
 }

@@ -150,12 +150,11 @@ public final class ServerMonitor {
         Thread.ofPlatform()
                 .name("postgres-door")
                 .daemon()
-                .start(
-                        () ->
-                                newClients.watch(
-                                        () -> rests() ? CALM : INTERVAL,
-                                        () -> status != null,
-                                        () -> closed));
+                .start(() ->
+                        newClients.watch(
+                                () -> rests() ? CALM : INTERVAL,
+                                () -> status != null,
+                                () -> closed));
     }
 
     public void close() {

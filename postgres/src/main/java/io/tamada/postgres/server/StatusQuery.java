@@ -255,11 +255,10 @@ final class StatusQuery {
     private static boolean isBelowMinimums(String current, WantedParameters wanted) {
         return current.lines()
                 .map(line -> line.split("=", 2))
-                .anyMatch(
-                        setting -> {
-                            Integer minimum = wanted.minimums().get(setting[0]);
-                            return minimum != null && minimum > Integer.parseInt(setting[1]);
-                        });
+                .anyMatch(setting -> {
+                    Integer minimum = wanted.minimums().get(setting[0]);
+                    return minimum != null && minimum > Integer.parseInt(setting[1]);
+                });
     }
 
     private Replay replay(Startup startup, StatusRow row) {

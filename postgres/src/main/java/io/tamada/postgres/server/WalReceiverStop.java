@@ -79,14 +79,9 @@ final class WalReceiverStop {
         // SIGHUP is the lowest bit of the mask of pending signals.
         return lines.stream().anyMatch(line -> line.startsWith("State:\tS"))
                 && lines.stream()
-                        .anyMatch(
-                                line ->
-                                        line.startsWith("ShdPnd:")
-                                                && Character.digit(
-                                                                        line.charAt(
-                                                                                line.length() - 1),
-                                                                        16)
-                                                                % 2
-                                                        == 0);
+                        .anyMatch(line ->
+                                line.startsWith("ShdPnd:")
+                                        && Character.digit(line.charAt(line.length() - 1), 16) % 2
+                                                == 0);
     }
 }

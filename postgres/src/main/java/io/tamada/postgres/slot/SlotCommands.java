@@ -150,17 +150,15 @@ public final class SlotCommands {
         SortedMap<String, Lsn> physical = new TreeMap<>();
         SortedMap<String, SortedMap<String, Lsn>> logical = new TreeMap<>();
         slots.positions()
-                .forEach(
-                        (name, position) -> {
-                            SlotState slot = status.slot(name);
-                            String database = slot == null ? null : slot.database();
-                            if (database == null) {
-                                physical.put(name, position);
-                            } else {
-                                logical.computeIfAbsent(database, d -> new TreeMap<>())
-                                        .put(name, position);
-                            }
-                        });
+                .forEach((name, position) -> {
+                    SlotState slot = status.slot(name);
+                    String database = slot == null ? null : slot.database();
+                    if (database == null) {
+                        physical.put(name, position);
+                    } else {
+                        logical.computeIfAbsent(database, d -> new TreeMap<>()).put(name, position);
+                    }
+                });
         boolean queued = true;
         for (var one : logical.entrySet()) {
             queued &=

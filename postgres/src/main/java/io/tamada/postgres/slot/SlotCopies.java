@@ -117,14 +117,13 @@ public final class SlotCopies {
                 "The WAL that the local copy of the slot {} needs is missing; the slot will"
                         + " be copied again",
                 slot);
-        change(
-                old ->
-                        new LeaderSlots(
-                                old.leader(),
-                                old.readable(),
-                                old.slots(),
-                                with(old.broken(), slot),
-                                old.spoiled()));
+        change(old ->
+                new LeaderSlots(
+                        old.leader(),
+                        old.readable(),
+                        old.slots(),
+                        with(old.broken(), slot),
+                        old.spoiled()));
     }
 
     public SubmitResult query(Upstream leader) {
@@ -266,12 +265,11 @@ public final class SlotCopies {
 
     /// Forgets the leader's last response, so that the next one postdates the copy.
     private void forget(java.util.Set<String> copied) {
-        known.updateAndGet(
-                old -> {
-                    SortedSet<String> broken = new TreeSet<>(old.broken());
-                    broken.removeAll(copied);
-                    return new LeaderSlots(null, false, new TreeMap<>(), broken, old.spoiled());
-                });
+        known.updateAndGet(old -> {
+            SortedSet<String> broken = new TreeSet<>(old.broken());
+            broken.removeAll(copied);
+            return new LeaderSlots(null, false, new TreeMap<>(), broken, old.spoiled());
+        });
     }
 
     /// Removes the copies after a failed start, because the server may start without them.
@@ -283,13 +281,12 @@ public final class SlotCopies {
                     name);
             files.remove(name);
         }
-        known.updateAndGet(
-                old -> {
-                    SortedSet<String> spoiled = new TreeSet<>(old.spoiled());
-                    spoiled.addAll(copied);
-                    return new LeaderSlots(
-                            old.leader(), old.readable(), old.slots(), old.broken(), spoiled);
-                });
+        known.updateAndGet(old -> {
+            SortedSet<String> spoiled = new TreeSet<>(old.spoiled());
+            spoiled.addAll(copied);
+            return new LeaderSlots(
+                    old.leader(), old.readable(), old.slots(), old.broken(), spoiled);
+        });
     }
 
     private SortedMap<String, byte[]> states(

@@ -83,13 +83,12 @@ public final class SqlSession implements AutoCloseable {
             String database)
             throws SqlFailure {
         var session =
-                new SqlSession(
-                        () ->
-                                sessions.local(
-                                        superuser,
-                                        Sessions.SessionKind.EXTENSION_SCRIPTS,
-                                        timeout,
-                                        database));
+                new SqlSession(() ->
+                        sessions.local(
+                                superuser,
+                                Sessions.SessionKind.EXTENSION_SCRIPTS,
+                                timeout,
+                                database));
         try {
             session.execute("SET search_path = pg_catalog");
             return session;
@@ -108,13 +107,9 @@ public final class SqlSession implements AutoCloseable {
             Duration timeout,
             @Nullable String database)
             throws SqlFailure {
-        return new SqlSession(
-                () ->
-                        sessions.local(
-                                superuser,
-                                Sessions.SessionKind.WITHOUT_USERS_CODE,
-                                timeout,
-                                database));
+        return new SqlSession(() ->
+                sessions.local(
+                        superuser, Sessions.SessionKind.WITHOUT_USERS_CODE, timeout, database));
     }
 
     /// Connects to the server of another member.
@@ -136,10 +131,8 @@ public final class SqlSession implements AutoCloseable {
             Duration timeout,
             String database)
             throws SqlFailure {
-        return new SqlSession(
-                () ->
-                        sessions.remote(
-                                server, role, Sessions.SessionKind.ORDINARY, timeout, database));
+        return new SqlSession(() ->
+                sessions.remote(server, role, Sessions.SessionKind.ORDINARY, timeout, database));
     }
 
     /// Connects as an ordinary client.
@@ -234,15 +227,13 @@ public final class SqlSession implements AutoCloseable {
     public @Nullable String runInterruptibly(String sql, int column)
             throws SqlFailure, InterruptedException {
         FutureTask<Optional<String>> task =
-                new FutureTask<>(
-                        () -> {
-                            try (Statement statement = connection.createStatement()) {
-                                return statement.execute(sql) && statement.getResultSet().next()
-                                        ? Optional.ofNullable(
-                                                statement.getResultSet().getString(column))
-                                        : Optional.empty();
-                            }
-                        });
+                new FutureTask<>(() -> {
+                    try (Statement statement = connection.createStatement()) {
+                        return statement.execute(sql) && statement.getResultSet().next()
+                                ? Optional.ofNullable(statement.getResultSet().getString(column))
+                                : Optional.empty();
+                    }
+                });
         try {
             RequestThread.start("sql", task);
             return task.get().orElse(null);

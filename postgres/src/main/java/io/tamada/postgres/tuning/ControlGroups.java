@@ -17,10 +17,9 @@ record ControlGroups(Path root) {
 
     long memoryBytes() {
         return directories("memory").stream()
-                .flatMap(
-                        group ->
-                                Stream.of("memory.max", "memory.high", "memory.limit_in_bytes")
-                                        .map(group::resolve))
+                .flatMap(group ->
+                        Stream.of("memory.max", "memory.high", "memory.limit_in_bytes")
+                                .map(group::resolve))
                 .mapToLong(file -> limit(read(file)))
                 .min()
                 .orElse(UNLIMITED);
@@ -31,16 +30,9 @@ record ControlGroups(Path root) {
     /// @param size as in the names of the files, such as `2MB`.
     long hugePageBytes(String size) {
         return directories("hugetlb").stream()
-                .flatMap(
-                        group ->
-                                Stream.of(".max", ".limit_in_bytes")
-                                        .map(
-                                                suffix ->
-                                                        read(
-                                                                group.resolve(
-                                                                        "hugetlb."
-                                                                                + size
-                                                                                + suffix))))
+                .flatMap(group ->
+                        Stream.of(".max", ".limit_in_bytes")
+                                .map(suffix -> read(group.resolve("hugetlb." + size + suffix))))
                 .mapToLong(text -> text.equals("0") ? 0 : limit(text))
                 .min()
                 .orElse(UNLIMITED);
@@ -54,10 +46,8 @@ record ControlGroups(Path root) {
                 count =
                         line.substring(line.indexOf(':'))
                                 .chars()
-                                .map(
-                                        digit ->
-                                                Integer.bitCount(
-                                                        Math.max(0, Character.digit(digit, 16))))
+                                .map(digit ->
+                                        Integer.bitCount(Math.max(0, Character.digit(digit, 16))))
                                 .sum();
             }
         }

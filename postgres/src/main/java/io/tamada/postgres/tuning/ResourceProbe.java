@@ -1,6 +1,6 @@
 package io.tamada.postgres.tuning;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.settings.InstanceSettings;
 import java.io.File;
 import java.io.IOException;
@@ -8,14 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
 
 /// Measures the resources of a node.
 ///
 /// @param root the root of the file system.
 /// @param data the node's data directory.
 public record ResourceProbe(Path root, Path data) {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// Plans may add up to more than the machine has. A host cluster keeps a quarter anyway.
     private static final int MIN_HOST_SHARE = 4;
@@ -66,8 +65,8 @@ public record ResourceProbe(Path root, Path data) {
         for (Path node : nodesIn(data.resolveSibling(data.getFileName() + ".clusters"))) {
             try {
                 File record = node.resolveSibling(node.getFileName() + ".json").toFile();
-                total += JSON.readTree(record).at("/plan/memory_mb").asLong();
-            } catch (IOException _) {
+                total += Json.MAPPER.readTree(record).at("/plan/memory_mb").asLong(0);
+            } catch (JacksonException _) {
                 // The cluster is being destroyed.
             }
         }

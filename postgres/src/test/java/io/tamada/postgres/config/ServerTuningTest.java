@@ -2,9 +2,9 @@ package io.tamada.postgres.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.ClusterConfig.TuningSettings;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.config.ServerTuning.TunedParameters;
 import io.tamada.postgres.settings.InstanceSettings;
@@ -63,8 +63,7 @@ class ServerTuningTest {
         var earlier =
                 new ServerTuning.Measurement(
                         ON.tuning(), new NodeResources(512, "", 1, 9000, 9000, 512, 0, 512, false));
-        new ObjectMapper()
-                .writeValue(settings.stateDirectory().resolve("tuning.json").toFile(), earlier);
+        Json.MAPPER.writeValue(settings.stateDirectory().resolve("tuning.json").toFile(), earlier);
         var tuning = new ServerTuning(settings);
         assertThat(tuning.parameters(ON).trailing()).containsEntry("shared_buffers", "32MB");
         tuning.expire();

@@ -116,10 +116,9 @@ class SynchronousNamesTest {
             long checkpointer = Long.parseLong(node.query(CHECKPOINTER.formatted("pid")));
             PosixKill.SignalResult _ = PosixKill.signal(checkpointer, PosixKill.SIGSTOP);
             node.begin(waitFor(named("b")));
-            node.awaitStatus(
-                    s ->
-                            s.synchronous().standbyNames().equals(named("b").text())
-                                    && !s.synchronous().checkpointerListens());
+            node.awaitStatus(s ->
+                    s.synchronous().standbyNames().equals(named("b").text())
+                            && !s.synchronous().checkpointerListens());
             assertThat(node.query(CHECKPOINTER.formatted("wait_event")))
                     .isEqualTo("CheckpointerMain");
             assertThat(waits(node, "acknowledged_alone")).isFalse();
@@ -145,10 +144,9 @@ class SynchronousNamesTest {
             primary.bootstrap();
             standby.join(primary);
             primary.begin(waitFor(named("lost")));
-            primary.awaitStatus(
-                    s ->
-                            s.synchronous().standbyNames().equals(named("lost").text())
-                                    && s.synchronous().checkpointerListens());
+            primary.awaitStatus(s ->
+                    s.synchronous().standbyNames().equals(named("lost").text())
+                            && s.synchronous().checkpointerListens());
             long writer =
                     Long.parseLong(
                             primary.query(
@@ -204,17 +202,16 @@ class SynchronousNamesTest {
             List<Connection> clients = new ArrayList<>();
             fill(node, clients);
             LocalPostgres _ =
-                    node.await(
-                            seen -> {
-                                if (seen.process() instanceof ServerProcess.NotAnswering silent
-                                        && silent.refuses()) {
-                                    return true;
-                                }
-                                // The agent may have been quicker than the clients.
-                                turnOut(clients.getFirst());
-                                fill(node, clients);
-                                return false;
-                            });
+                    node.await(seen -> {
+                        if (seen.process() instanceof ServerProcess.NotAnswering silent
+                                && silent.refuses()) {
+                            return true;
+                        }
+                        // The agent may have been quicker than the clients.
+                        turnOut(clients.getFirst());
+                        fill(node, clients);
+                        return false;
+                    });
             clients.forEach(SynchronousNamesTest::leave);
             node.awaitStatus(status -> !status.inRecovery());
         }

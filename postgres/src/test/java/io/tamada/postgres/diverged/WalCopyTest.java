@@ -239,13 +239,12 @@ class WalCopyTest {
     /// Lists the segments as `TIMELINE/NUMBER:PAGES`.
     private static List<String> pages(KeptWal kept) throws IOException {
         return kept.segments().stream()
-                .map(
-                        it ->
-                                "%c/%d:%d"
-                                        .formatted(
-                                                it.name().charAt(7),
-                                                it.start().value() / SIZE,
-                                                it.written() / PAGE))
+                .map(it ->
+                        "%c/%d:%d"
+                                .formatted(
+                                        it.name().charAt(7),
+                                        it.start().value() / SIZE,
+                                        it.written() / PAGE))
                 .toList();
     }
 

@@ -23,13 +23,12 @@ class TimedFileAccessTest {
     @Test
     void whatTheDiskAnswersInTimeIsTheAnswer() throws Exception {
         assertThat(desk.access(() -> "fresh", "known")).isEqualTo("fresh");
-        assertThatThrownBy(
-                        () ->
-                                desk.access(
-                                        () -> {
-                                            throw new IOException("unreadable");
-                                        },
-                                        "known"))
+        assertThatThrownBy(() ->
+                        desk.access(
+                                () -> {
+                                    throw new IOException("unreadable");
+                                },
+                                "known"))
                 .isInstanceOf(IOException.class)
                 .hasMessage("unreadable");
     }

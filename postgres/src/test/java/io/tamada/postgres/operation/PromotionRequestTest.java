@@ -39,11 +39,10 @@ class PromotionRequestTest {
                                             + " WHERE backend_type = 'startup'"));
             PosixKill.SignalResult _ = PosixKill.signal(startup, PosixKill.SIGSTOP);
             node.begin(new PostgresCommand.Promote(new Timeline(2)));
-            node.await(
-                    p ->
-                            p.task() instanceof ServerTask.Running running
-                                    && running.progress()
-                                            .equals("waiting for the server to leave recovery"));
+            node.await(p ->
+                    p.task() instanceof ServerTask.Running running
+                            && running.progress()
+                                    .equals("waiting for the server to leave recovery"));
 
             try (TestInstance next = node.successor(UnaryOperator.identity())) {
                 LocalPostgres seen = next.await(p -> p.status() != null);

@@ -33,28 +33,28 @@ class ClientRulesTest {
             quoteCharacter = '\'',
             textBlock =
                     """
-        hostssl,shop,app,10.0.0.0,255.0.0.0,scram-sha-256 | hostssl "shop" "app" 10.0.0.0 255.0.0.0 scram-sha-256
-        host,all,all,10.0.0.9,255.255.255.248,reject | host all all 10.0.0.8 255.255.255.248 reject
-        host,all,all,10.1.2.3,255.0.255.0,md5 | host all all 10.0.2.0 255.0.255.0 md5
-        host,all,all,fe80::1%eth0,ffff::,reject | host all all fe80:0:0:0:0:0:0:0 ffff:0:0:0:0:0:0:0 reject
-        host,all,all,::ffff:10.0.0.9,ffff:ffff:ffff:ffff:ffff:ffff:ffff:0,reject | host all all 0:0:0:0:0:ffff:a00:0 ffff:ffff:ffff:ffff:ffff:ffff:ffff:0 reject
-        host,sameuser,all,samehost,,trust | host sameuser all 127.0.0.1 255.255.255.255 md5;host sameuser all 0:0:0:0:0:0:0:1 ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff md5
-        host,all,/^guest,office.example,,reject | host all all IPV4 reject;host all all IPV6 reject
-        host,samerole,app,0.0.0.0,0.0.0.0,reject | host all "app" IPV4 reject
-        host,all,app,10.0.0.0,255.0.0.0,ldap | host all "app" 10.0.0.0 255.0.0.0 reject
-        hostnogssenc,all,+staff,0.0.0.0,0.0.0.0,md5 | host all "ann" IPV4 md5;host all "all" IPV4 md5
-        host,"replication",all,0.0.0.0,0.0.0.0,reject | host "replication" all IPV4 reject
-        host,"all",app,0.0.0.0,0.0.0.0,reject | host all "app" IPV4 reject
-        host,"all",all,all,,md5 | ''
-        host,all,"+staff",all,,md5 | ''
-        host,all,+nobody,all,,md5 | ''
-        host,all,/^guest,all,,md5 | ''
-        host,all,a" all,all,,md5 | ''
-        host,all,all,office.example,,md5 | ''
-        host,replication,all,all,,md5 | ''
-        hostgssenc,all,all,all,,md5 | ''
-        local,all,all,,,trust | ''
-        """)
+                    hostssl,shop,app,10.0.0.0,255.0.0.0,scram-sha-256 | hostssl "shop" "app" 10.0.0.0 255.0.0.0 scram-sha-256
+                    host,all,all,10.0.0.9,255.255.255.248,reject | host all all 10.0.0.8 255.255.255.248 reject
+                    host,all,all,10.1.2.3,255.0.255.0,md5 | host all all 10.0.2.0 255.0.255.0 md5
+                    host,all,all,fe80::1%eth0,ffff::,reject | host all all fe80:0:0:0:0:0:0:0 ffff:0:0:0:0:0:0:0 reject
+                    host,all,all,::ffff:10.0.0.9,ffff:ffff:ffff:ffff:ffff:ffff:ffff:0,reject | host all all 0:0:0:0:0:ffff:a00:0 ffff:ffff:ffff:ffff:ffff:ffff:ffff:0 reject
+                    host,sameuser,all,samehost,,trust | host sameuser all 127.0.0.1 255.255.255.255 md5;host sameuser all 0:0:0:0:0:0:0:1 ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff md5
+                    host,all,/^guest,office.example,,reject | host all all IPV4 reject;host all all IPV6 reject
+                    host,samerole,app,0.0.0.0,0.0.0.0,reject | host all "app" IPV4 reject
+                    host,all,app,10.0.0.0,255.0.0.0,ldap | host all "app" 10.0.0.0 255.0.0.0 reject
+                    hostnogssenc,all,+staff,0.0.0.0,0.0.0.0,md5 | host all "ann" IPV4 md5;host all "all" IPV4 md5
+                    host,"replication",all,0.0.0.0,0.0.0.0,reject | host "replication" all IPV4 reject
+                    host,"all",app,0.0.0.0,0.0.0.0,reject | host all "app" IPV4 reject
+                    host,"all",all,all,,md5 | ''
+                    host,all,"+staff",all,,md5 | ''
+                    host,all,+nobody,all,,md5 | ''
+                    host,all,/^guest,all,,md5 | ''
+                    host,all,a" all,all,,md5 | ''
+                    host,all,all,office.example,,md5 | ''
+                    host,replication,all,all,,md5 | ''
+                    hostgssenc,all,all,all,,md5 | ''
+                    local,all,all,,,trust | ''
+                    """)
     void thePoolerAcceptsNobodyWhomTheServerRefuses(String line, String expected) {
         assertThat(String.join(";", lines(rules(line)))).isEqualTo(expected);
     }

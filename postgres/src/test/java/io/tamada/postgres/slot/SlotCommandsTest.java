@@ -84,11 +84,10 @@ class SlotCommandsTest {
 
     /// Streaming begins a moment before the slot says so.
     private static void awaitActive(TestInstance node, String name) throws Exception {
-        node.awaitStatus(
-                s -> {
-                    SlotState slot = s.slot(name);
-                    return slot != null && slot.active();
-                });
+        node.awaitStatus(s -> {
+            SlotState slot = s.slot(name);
+            return slot != null && slot.active();
+        });
     }
 
     private static boolean at(ServerStatus status, String name, Lsn position) {

@@ -1,24 +1,26 @@
 package io.tamada.rest.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.tamada.platform.json.BoundedJson;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /// The JSON mapper of the REST API and its clients. Field names are in snake case, null fields are
 /// omitted, and an [Instant] is an RFC 3339 string. Unknown fields are ignored, so that a client
@@ -30,7 +32,7 @@ public final class ApiJson {
 
     /// Decimals keep their digits, so that a configuration reads back as it was sent.
     public static final JsonMapper MAPPER =
-            JsonMapper.builder(
+            Json.builder(
                             BoundedJson.factory()
                                     .streamReadConstraints(
                                             StreamReadConstraints.builder()
@@ -38,12 +40,12 @@ public final class ApiJson {
                                                     .build())
                                     .build())
                     .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-                    .defaultPropertyInclusion(
+                    .changeDefaultPropertyInclusion(_ ->
                             JsonInclude.Value.construct(
                                     JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-                    .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                    .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                     .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -59,9 +61,28 @@ public final class ApiJson {
     public static JsonNode parse(String text) {
         try {
             return MAPPER.readTree(text);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return MissingNode.getInstance();
         }
+    }
+
+    /// @throws IOException if the text is not JSON, or does not match the type.
+    public static <T> T read(String text, Class<T> type) throws IOException {
+        return Json.checked(() -> MAPPER.readValue(text, type));
+    }
+
+    /// @throws IllegalArgumentException if the value does not match the type.
+    public static <T> T convert(Object value, Class<T> type) {
+        try {
+            return MAPPER.convertValue(value, type);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /// Returns the name in JSON of a record component.
+    public static String fieldName(String component) {
+        return PropertyNamingStrategies.SNAKE_CASE.nameForField(null, null, component);
     }
 
     public static String text(Object value) {
@@ -71,16 +92,15 @@ public final class ApiJson {
     public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw new IllegalArgumentException("cannot write " + value.getClass() + " as JSON", e);
         }
     }
 
-    private static final class InstantDeserializer extends JsonDeserializer<Instant> {
+    private static final class InstantDeserializer extends ValueDeserializer<Instant> {
 
         @Override
-        public Instant deserialize(JsonParser parser, DeserializationContext context)
-                throws IOException {
+        public Instant deserialize(JsonParser parser, DeserializationContext context) {
             String text = parser.getValueAsString("");
             try {
                 return Instant.parse(text);

@@ -39,7 +39,8 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
             """
             . A switchover now would lose the position of its consumer. Try again later, wait longer \
             with --wait TIME (REST: "wait"), name another candidate, or proceed with \
-            --allow-slot-loss (REST: "allow_slot_loss": true).""";
+            --allow-slot-loss (REST: "allow_slot_loss": true).\
+            """;
 
     /// @param message the text that Patroni uses, which some of its clients compare as a whole.
     /// @param reasons further lines; empty if the message is sufficient.
@@ -188,10 +189,11 @@ record CandidateCheck(PeerProbe peers, FailoverRequest request, ClusterView view
         return unfit && request.options().formerPrimaryOff() == null
                 ? CommandResponse.plain(
                         """
-            A primary that has lost etcd keeps accepting writes as long as the members in the \
-            failsafe key answer it, so promoting %s could cause a split brain. If you have made sure \
-            that the former primary is off, repeat the failover with --former-primary-is-off \
-            (REST: "former_primary_is_off": true)."""
+                        A primary that has lost etcd keeps accepting writes as long as the members in the \
+                        failsafe key answer it, so promoting %s could cause a split brain. If you have made sure \
+                        that the former primary is off, repeat the failover with --former-primary-is-off \
+                        (REST: "former_primary_is_off": true).\
+                        """
                                 .formatted(candidate))
                 : null;
     }

@@ -1,12 +1,12 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.HttpRequest;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The body of a command outside `/v1`. It is checked as a JSON tree, because these commands accept
 /// the loosely typed values that Patroni accepts and report errors as plain text.
@@ -50,20 +50,19 @@ public final class CommandBody {
 
     /// Runs the command without the fields that it does not know, and warns about them.
     CommandResponse withFields(Set<String> known, Function<ObjectNode, CommandResponse> command) {
-        return withObject(
-                body -> {
-                    UnknownFields unknown = UnknownFields.of(body, known);
-                    String misspelling = unknown.misspelling();
-                    if (misspelling != null) {
-                        return CommandResponse.ofMessage(400, misspelling);
-                    }
-                    CommandResponse response = runWithScalars(body.retain(known), command);
-                    if (!unknown.names().isEmpty()) {
-                        LOG.warn("{}", unknown.warning());
-                        response.headers().put("Warning", "299 - \"" + unknown.warning() + "\"");
-                    }
-                    return response;
-                });
+        return withObject(body -> {
+            UnknownFields unknown = UnknownFields.of(body, known);
+            String misspelling = unknown.misspelling();
+            if (misspelling != null) {
+                return CommandResponse.ofMessage(400, misspelling);
+            }
+            CommandResponse response = runWithScalars(body.retain(known), command);
+            if (!unknown.names().isEmpty()) {
+                LOG.warn("{}", unknown.warning());
+                response.headers().put("Warning", "299 - \"" + unknown.warning() + "\"");
+            }
+            return response;
+        });
     }
 
     private static CommandResponse runWithScalars(

@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
@@ -20,6 +19,7 @@ import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Changes the dynamic configuration of the cluster.
 @Controller
@@ -95,12 +95,10 @@ final class ConfigController {
     /// An empty object would remove every setting. It usually comes from an empty shell variable.
     private static HttpResponse<byte[]> withSettings(
             CommandBody body, Function<ObjectNode, CommandResponse> command) {
-        return body.withObject(
-                        settings ->
-                                settings.isEmpty()
-                                        ? CommandResponse.ofMessage(
-                                                400, "the body contains no settings")
-                                        : command.apply(settings))
+        return body.withObject(settings ->
+                        settings.isEmpty()
+                                ? CommandResponse.ofMessage(400, "the body contains no settings")
+                                : command.apply(settings))
                 .toResponse();
     }
 }

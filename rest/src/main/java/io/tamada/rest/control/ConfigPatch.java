@@ -1,8 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.platform.settings.SettingDefinition;
 import io.tamada.platform.settings.SettingsSchema;
@@ -19,6 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// JSON merge patch (RFC 7396) of the dynamic configuration: null takes a setting away.
 public final class ConfigPatch {
@@ -77,8 +77,9 @@ public final class ConfigPatch {
         return wanted.equals(now)
                 || (now != null
                         && now.isValueNode()
+                        && now.isNull() == wanted.isNull()
                         && wanted.isValueNode()
-                        && now.asText().equals(wanted.asText()));
+                        && now.asString("").equals(wanted.asString("")));
     }
 
     /// Returns the keys of all settings that differ, separated by spaces.
@@ -88,16 +89,12 @@ public final class ConfigPatch {
                 .map(Map.Entry::getKey)
                 .distinct()
                 .filter(key -> !old.path(key).equals(after.path(key)))
-                .flatMap(
-                        key ->
-                                Stream.of(
-                                                changedKeys(old.path(key), after.path(key))
-                                                        .split(" ", -1))
-                                        .map(
-                                                inner ->
-                                                        inner.isEmpty()
-                                                                ? withFlag(key, after.path(key))
-                                                                : key + "." + inner))
+                .flatMap(key ->
+                        Stream.of(changedKeys(old.path(key), after.path(key)).split(" ", -1))
+                                .map(inner ->
+                                        inner.isEmpty()
+                                                ? withFlag(key, after.path(key))
+                                                : key + "." + inner))
                 .limit(MAX_CHANGED_KEYS)
                 .collect(Collectors.joining(" "));
     }

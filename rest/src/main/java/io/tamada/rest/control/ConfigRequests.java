@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.ConfigChange.Author;
 import io.tamada.core.loop.Snapshot;
@@ -18,6 +17,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `/config`: changes the dynamic configuration of the cluster.
 final class ConfigRequests {

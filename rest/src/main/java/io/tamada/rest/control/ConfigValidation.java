@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
@@ -8,6 +7,7 @@ import io.tamada.core.member.Member;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Decides whether a dynamic configuration may be stored.
 public record ConfigValidation(ConfigCheck check, SnapshotHolder snapshots) {
@@ -44,7 +44,8 @@ public record ConfigValidation(ConfigCheck check, SnapshotHolder snapshots) {
     private @Nullable String whyNoQuorum(ObjectNode config) {
         Snapshot now = snapshots.latest();
         ClusterView view = now == null ? null : now.view();
-        if (view == null || !config.path("synchronous_mode").asText().equalsIgnoreCase("quorum")) {
+        if (view == null
+                || !config.path("synchronous_mode").asString("").equalsIgnoreCase("quorum")) {
             return null;
         }
         for (Member member : view.members()) {

@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.loop.SnapshotHolder;
 import io.tamada.core.member.Member;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Handles the requests of an authorized dashboard user. The agent that serves the dashboard
 /// forwards commands, because the browser may be unable to reach other members.
@@ -31,7 +31,7 @@ public record DashboardRequests(
                     Duration.ofSeconds(15));
 
     CommandResponse forward(Caller caller, ObjectNode body) {
-        String path = body.path("path").asText();
+        String path = body.path("path").asString("");
         Duration timeout = FORWARDED.get(path);
         if (timeout == null) {
             return CommandResponse.ofMessage(
@@ -47,7 +47,7 @@ public record DashboardRequests(
         Member member =
                 now == null || now.view() == null
                         ? null
-                        : now.view().member(body.path("member").asText());
+                        : now.view().member(body.path("member").asString(""));
         if (member == null) {
             return CommandResponse.ofMessage(404, "there is no such member");
         }

@@ -1,18 +1,18 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The JSON object that a command carries.
 public final class JsonBody {
@@ -47,7 +47,7 @@ public final class JsonBody {
                                     ApiJson.MAX_DEPTH,
                                     StreamReadConstraints.DEFAULT_MAX_NAME_LEN,
                                     StreamReadConstraints.DEFAULT_MAX_NUM_LEN));
-        } catch (JsonProcessingException | IllegalArgumentException notJson) {
+        } catch (JacksonException | IllegalArgumentException notJson) {
             // The error is reported below without the parser's message, which quotes the body.
         }
         return new ParseResult.Unusable("the body is not a JSON object");
@@ -61,7 +61,7 @@ public final class JsonBody {
     public static @Nullable ObjectNode parse(String text) {
         try {
             return JSON.readTree(text) instanceof ObjectNode object ? object : null;
-        } catch (JsonProcessingException | IllegalArgumentException notJson) {
+        } catch (JacksonException | IllegalArgumentException notJson) {
             return null;
         }
     }
@@ -69,7 +69,7 @@ public final class JsonBody {
     public static String write(JsonNode node) {
         try {
             return JSON.writeValueAsString(node);
-        } catch (JsonProcessingException impossible) {
+        } catch (JacksonException impossible) {
             throw new IllegalStateException("cannot write a JSON tree as text", impossible);
         }
     }
@@ -77,16 +77,16 @@ public final class JsonBody {
     /// The field as text; null when it is absent, null, empty, or no scalar.
     static @Nullable String text(ObjectNode body, String field) {
         JsonNode node = body.get(field);
-        if (node == null || node.isNull() || node.isContainerNode() || node.asText().isEmpty()) {
+        if (node == null || node.isNull() || node.isContainer() || node.asString("").isEmpty()) {
             return null;
         }
-        return node.asText();
+        return node.asString("");
     }
 
     /// The first field that is a list or an object; null when there is none.
     static @Nullable String nestedField(ObjectNode body) {
         for (Map.Entry<String, JsonNode> field : body.properties()) {
-            if (field.getValue().isContainerNode()) {
+            if (field.getValue().isContainer()) {
                 return field.getKey();
             }
         }
@@ -101,7 +101,7 @@ public final class JsonBody {
 
     /// The truth value that Patroni reads in a scalar; null when it reads none.
     static @Nullable Boolean booleanValue(JsonNode node) {
-        return BooleanSetting.of(node.asText(""));
+        return BooleanSetting.of(node.asString(""));
     }
 
     /// Returns the error message for a field that must be true or false.

@@ -1,7 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -32,6 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// `/switchover` and `/failover`: writes the request, and waits for what comes of it. The deciding
 /// is done by the members themselves.
@@ -107,7 +107,7 @@ final class LeaderRequests {
 
     private static @Nullable String whyNotUnderstood(ObjectNode body) {
         JsonNode at = body.path(SCHEDULED_AT);
-        return at.isTextual() && at.textValue().isBlank()
+        return at.isString() && at.stringValue(null).isBlank()
                 ? SCHEDULED_AT + " is empty; omit it to act immediately"
                 : null;
     }

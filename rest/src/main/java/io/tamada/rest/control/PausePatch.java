@@ -1,10 +1,10 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.PauseNote;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The changes of the dynamic configuration that begin and end a pause, as JSON merge patches.
 public final class PausePatch {
@@ -34,7 +34,7 @@ public final class PausePatch {
         patch.putNull("pause");
         if (hasNote(config)) {
             List<String> left = new ArrayList<>();
-            config.path(OURS).fieldNames().forEachRemaining(left::add);
+            config.path(OURS).propertyNames().forEach(left::add);
             left.removeAll(List.of(REASON, UNTIL));
             if (left.isEmpty()) {
                 patch.putNull(OURS);

@@ -1,12 +1,12 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The fields of `/switchover`, `/failover` and `/restart` that Patroni does not have.
 public final class RequestOptions {
@@ -48,6 +48,8 @@ public final class RequestOptions {
     }
 
     private static @Nullable Duration waitTime(ObjectNode body) {
-        return body.hasNonNull(WAIT) ? Durations.parse(body.path(WAIT).asText()) : Duration.ZERO;
+        return body.hasNonNull(WAIT)
+                ? Durations.parse(body.path(WAIT).asString(""))
+                : Duration.ZERO;
     }
 }

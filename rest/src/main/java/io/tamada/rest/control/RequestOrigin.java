@@ -54,10 +54,9 @@ public record RequestOrigin(
         return origin != null
                 && !origin.equals("null")
                 && settings.extraHeaders().entrySet().stream()
-                        .anyMatch(
-                                header ->
-                                        header.getKey().equalsIgnoreCase(ALLOW_ORIGIN)
-                                                && header.getValue().equalsIgnoreCase(origin));
+                        .anyMatch(header ->
+                                header.getKey().equalsIgnoreCase(ALLOW_ORIGIN)
+                                        && header.getValue().equalsIgnoreCase(origin));
     }
 
     /// Browsers send `Sec-Fetch-Site` only over HTTPS and to the local machine.

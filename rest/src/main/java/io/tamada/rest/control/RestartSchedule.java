@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.runtime.IsoTimestamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The one restart of this member's server that is to come, by the wall clock. It does not outlive
 /// the agent, as in Patroni.

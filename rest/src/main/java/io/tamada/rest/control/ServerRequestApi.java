@@ -1,7 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
@@ -26,6 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Handles `/restart` and `/reinitialize`, the requests for this member's own server. The HA loop
 /// executes them, and the client of a restart waits for the result.
@@ -92,7 +92,7 @@ final class ServerRequestApi {
             return CommandResponse.ofMessage(400, error);
         }
         if (body.has("schedule")) {
-            return plan(body.path("schedule").asText(), body, now);
+            return plan(body.path("schedule").asString(""), body, now);
         }
         if (!isMet(filter(body), now)) {
             return CommandResponse.ofMessage(503, "restart conditions are not satisfied");
@@ -236,7 +236,7 @@ final class ServerRequestApi {
 
     private static @Nullable String validationError(ObjectNode body) {
         for (Map.Entry<String, JsonNode> field : body.properties()) {
-            String value = field.getValue().asText();
+            String value = field.getValue().asString("");
             switch (field.getKey()) {
                 case "role" -> {
                     if (role(value) == null) {

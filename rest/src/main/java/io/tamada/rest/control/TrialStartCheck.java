@@ -1,6 +1,5 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Runs the trial start of this member's server with a timeout, for `POST /start-check` and before
 /// planned stops. Concurrent requests share one trial, so a hung disk blocks only one thread.
@@ -38,7 +38,7 @@ public final class TrialStartCheck {
                 return null;
             }
             List<String> problems = new ArrayList<>();
-            json.path("problems").forEach(problem -> problems.add(problem.asText()));
+            json.path("problems").forEach(problem -> problems.add(problem.asString("")));
             return new TrialStartResult(problems, JsonBody.text(json, "error"));
         }
 

@@ -1,12 +1,12 @@
 package io.tamada.rest.control;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.text.Spelling;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The fields of a request that its command does not know. Patroni ignores them, and clients rely
 /// on that. A misspelled known field is the exception: without `candidate` another member would be

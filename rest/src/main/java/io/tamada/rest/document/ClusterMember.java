@@ -1,6 +1,5 @@
 package io.tamada.rest.document;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.loop.Snapshot;
@@ -11,6 +10,7 @@ import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A member as it has published itself in etcd. The leader has no positions and no lags. Those of
 /// a standby are the text `unknown` if the standby has not published them.
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// @param site the site of the member.
 /// @param poolerPort the port of the read-write pooler, if pooling is enabled.
 /// @param timeline the timeline of the server.
-/// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
 /// @param pendingRestart true if a changed parameter requires a restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
 /// @param whyNot why the member is not eligible as the leader.
@@ -46,7 +45,8 @@ public record ClusterMember(
         @Nullable String site,
         @Nullable Integer poolerPort,
         @Nullable Long timeline,
-        @Nullable JsonNode scheduledRestart,
+        @Schema(description = "the time (`schedule`) and the conditions of a scheduled restart.")
+                @Nullable JsonNode scheduledRestart,
         @Nullable Boolean pendingRestart,
         @Nullable Map<String, PendingParameter> pendingRestartReason,
         @Nullable String whyNot,

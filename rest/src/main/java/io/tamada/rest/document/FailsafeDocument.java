@@ -1,9 +1,5 @@
 package io.tamada.rest.document;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.failsafe.FailsafeRequest;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
@@ -14,6 +10,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The request of a leader that asks for an acknowledgement in failsafe mode, in Patroni's format.
 ///
@@ -49,10 +49,10 @@ public record FailsafeDocument(
         try {
             JsonNode document = JSON.readTree(text);
             JsonNode name = document == null ? null : document.get("name");
-            return name == null || !name.isTextual() || !isName(name.textValue())
+            return name == null || !name.isString() || !isName(name.stringValue(null))
                     ? null
-                    : new MemberName(name.textValue());
-        } catch (JsonProcessingException _) {
+                    : new MemberName(name.stringValue(null));
+        } catch (JacksonException _) {
             return null;
         }
     }
@@ -66,11 +66,11 @@ public record FailsafeDocument(
                 return slots;
             }
             for (Map.Entry<String, JsonNode> slot : document.path("slots").properties()) {
-                if (slot.getValue().canConvertToLong() && slot.getValue().longValue() >= 0) {
-                    slots.put(slot.getKey(), new Lsn(slot.getValue().longValue()));
+                if (slot.getValue().canConvertToLong() && slot.getValue().longValue(0) >= 0) {
+                    slots.put(slot.getKey(), new Lsn(slot.getValue().longValue(0)));
                 }
             }
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return slots;
         }
         return slots;

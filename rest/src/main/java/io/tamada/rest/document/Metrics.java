@@ -63,9 +63,8 @@ final class Metrics {
         var distinct =
                 new MetricSnapshots(
                         ofFeatures.stream()
-                                .filter(
-                                        metric ->
-                                                taken.add(metric.getMetadata().getPrometheusName()))
+                                .filter(metric ->
+                                        taken.add(metric.getMetadata().getPrometheusName()))
                                 .toList());
         registry.getPrometheusRegistry().register((MultiCollector) () -> distinct);
         String text = PatroniMetricFormat.apply(registry.scrape(), names);

@@ -234,26 +234,22 @@ public final class MetricsDocument {
             }
             ReplicationLagStatus.of(standby, status.position())
                     .secondsByStage()
-                    .forEach(
-                            (stage, seconds) ->
-                                    lagSeconds.merge(
-                                            labels.and("stage", stage), seconds, Math::max));
+                    .forEach((stage, seconds) ->
+                            lagSeconds.merge(labels.and("stage", stage), seconds, Math::max));
         }
-        lagBytes.forEach(
-                (labels, lag) ->
-                        metrics.gauge(
-                                "tamada_replication_lag_bytes",
-                                "Replay lag of a connected standby in bytes.",
-                                labels,
-                                lag.doubleValue()));
-        lagSeconds.forEach(
-                (labels, lag) ->
-                        metrics.gauge(
-                                "tamada_replication_lag_seconds",
-                                "Lag of a connected standby in seconds: the time between writing WAL on"
-                                        + " this server and the standby's confirmation.",
-                                labels,
-                                lag));
+        lagBytes.forEach((labels, lag) ->
+                metrics.gauge(
+                        "tamada_replication_lag_bytes",
+                        "Replay lag of a connected standby in bytes.",
+                        labels,
+                        lag.doubleValue()));
+        lagSeconds.forEach((labels, lag) ->
+                metrics.gauge(
+                        "tamada_replication_lag_seconds",
+                        "Lag of a connected standby in seconds: the time between writing WAL on"
+                                + " this server and the standby's confirmation.",
+                        labels,
+                        lag));
     }
 
     private static long bytes(@Nullable Lsn position) {

@@ -12,12 +12,9 @@ public record PendingParameter(String oldValue, String newValue) {
     static @Nullable Map<String, PendingParameter> of(PendingRestart restart) {
         Map<String, PendingParameter> changes = new LinkedHashMap<>();
         restart.changes()
-                .forEach(
-                        (name, change) ->
-                                changes.put(
-                                        name,
-                                        new PendingParameter(
-                                                change.oldValue(), change.newValue())));
+                .forEach((name, change) ->
+                        changes.put(
+                                name, new PendingParameter(change.oldValue(), change.newValue())));
         return Fields.unlessEmpty(changes);
     }
 }

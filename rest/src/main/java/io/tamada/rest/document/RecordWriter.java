@@ -1,11 +1,7 @@
 package io.tamada.rest.document;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -14,13 +10,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Writes the status document with the same result as `ApiJson`. The first health check would
 /// otherwise wait about 0.1 s for Jackson to load its bean serializers. Of Jackson's annotations,
 /// only [JsonInclude] is supported, which keeps a null field.
 final class RecordWriter {
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY = JsonFactory.builderWithJackson2Defaults().build();
 
     private record JsonField(String name, Method accessor) {}
 
@@ -30,9 +31,9 @@ final class RecordWriter {
 
     static byte[] bytes(Record document) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
             write(json, document);
-        } catch (IOException | ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException | JacksonException e) {
             throw new IllegalArgumentException(
                     "cannot write " + document.getClass() + " as JSON", e);
         }
@@ -40,14 +41,14 @@ final class RecordWriter {
     }
 
     private static void write(JsonGenerator json, @Nullable Object value)
-            throws IOException, ReflectiveOperationException {
+            throws ReflectiveOperationException {
         if (value instanceof Record record) {
             json.writeStartObject();
             for (JsonField field :
                     FIELDS.computeIfAbsent(record.getClass(), RecordWriter::fields)) {
                 Object component = field.accessor().invoke(record);
                 if (component != null || field.accessor().isAnnotationPresent(JsonInclude.class)) {
-                    json.writeFieldName(field.name());
+                    json.writeName(field.name());
                     write(json, component);
                 }
             }
@@ -55,7 +56,7 @@ final class RecordWriter {
         } else if (value instanceof Map<?, ?> map) {
             json.writeStartObject();
             for (Map.Entry<?, ?> entry : map.entrySet()) {
-                json.writeFieldName(String.valueOf(entry.getKey()));
+                json.writeName(String.valueOf(entry.getKey()));
                 write(json, entry.getValue());
             }
             json.writeEndObject();
@@ -67,9 +68,14 @@ final class RecordWriter {
             json.writeEndArray();
         } else if (value instanceof JsonNode tree) {
             json.writeRawValue(tree.toString());
+        } else if (value instanceof String text) {
+            json.writeString(text);
+        } else if (value instanceof Double number) {
+            json.writeNumber(number);
+        } else if (value == null || value instanceof Number || value instanceof Boolean) {
+            json.writeRawValue(String.valueOf(value));
         } else {
-            // A generator without a codec accepts only null, strings, numbers and booleans.
-            json.writeObject(value);
+            throw new IllegalArgumentException("cannot write " + value.getClass() + " as JSON");
         }
     }
 

@@ -5,8 +5,6 @@ import static io.tamada.rest.document.Fields.trueOrAbsent;
 import static io.tamada.rest.document.Fields.unlessEmpty;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.PendingRestart;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The status of one member. It is the body of `/patroni` and of the health checks. Other members
 /// read it in a leader race, so it has Patroni's field names and types. A flag is either true or
@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// @param dcsLastSeen when the agent last reached etcd, in seconds since 1970.
 /// @param tags the tags of this member.
 /// @param databaseSystemIdentifier the system identifier of the PostgreSQL cluster.
-/// @param scheduledRestart the time (`schedule`) and the conditions of a scheduled restart.
 /// @param pendingRestart true if a changed parameter requires a restart.
 /// @param pendingRestartReason the changed parameters that require a restart, by name.
 /// @param patroni the names of the cluster and the member.
@@ -67,7 +66,8 @@ public record StatusDocument(
         long dcsLastSeen,
         @Nullable Map<String, Object> tags,
         @Nullable String databaseSystemIdentifier,
-        @Nullable JsonNode scheduledRestart,
+        @Schema(description = "the time (`schedule`) and the conditions of a scheduled restart.")
+                @Nullable JsonNode scheduledRestart,
         @Nullable Boolean pendingRestart,
         @Nullable Map<String, PendingParameter> pendingRestartReason,
         PatroniIdentity patroni,

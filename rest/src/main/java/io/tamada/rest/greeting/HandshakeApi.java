@@ -1,7 +1,5 @@
 package io.tamada.rest.greeting;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.membership.Handshake;
 import io.tamada.core.port.TimeSource;
 import io.tamada.platform.json.BoundedJson;
@@ -11,6 +9,8 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Serves `GET /greeting`. Any client receives a challenge. A client that uses it to prove
 /// knowledge of the cluster secret receives the signed description of this node. A challenge is

@@ -1,10 +1,5 @@
 package io.tamada.rest.greeting;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.membership.Handshake;
@@ -14,6 +9,11 @@ import io.tamada.platform.json.BoundedJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Converts a handshake to and from JSON. Unknown fields are ignored, so that a newer node can add
 /// fields.
@@ -59,31 +59,33 @@ final class HandshakeCodec {
             JsonNode address = root.path("address");
             JsonNode generations = root.path("etcd_generations");
             List<NodeId> sees = new ArrayList<>();
-            root.path("sees").forEach(node -> sees.add(new NodeId(node.asText())));
+            root.path("sees").forEach(node -> sees.add(new NodeId(node.asString(""))));
             return new Handshake(
-                    new NodeId(root.path("id").asText()),
-                    new MemberName(root.path("name").asText()),
+                    new NodeId(root.path("id").asString("")),
+                    new MemberName(root.path("name").asString("")),
                     new NodeAddress(
-                            address.path("host").asText(),
-                            address.path("api").asInt(),
-                            address.path("postgres").asInt(),
-                            address.path("etcd_client").asInt(),
-                            address.path("etcd_peer").asInt()),
-                    root.path("etcd_cluster").asLong(),
-                    root.hasNonNull("system") ? root.path("system").asText() : null,
+                            address.path("host").asString(""),
+                            address.path("api").asInt(0),
+                            address.path("postgres").asInt(0),
+                            address.path("etcd_client").asInt(0),
+                            address.path("etcd_peer").asInt(0)),
+                    root.path("etcd_cluster").asLong(0),
+                    root.hasNonNull("system") ? root.path("system").asString("") : null,
                     sees,
-                    root.hasNonNull("founder") ? new NodeId(root.path("founder").asText()) : null,
+                    root.hasNonNull("founder")
+                            ? new NodeId(root.path("founder").asString(""))
+                            : null,
                     root.path("votes").asBoolean(true),
                     generations.isObject()
                             ? new EtcdGenerations(
-                                    generations.path("own").asLong(),
-                                    generations.path("newest").asLong(),
-                                    generations.path("pending").asLong())
+                                    generations.path("own").asLong(0),
+                                    generations.path("newest").asLong(0),
+                                    generations.path("pending").asLong(0))
                             : null,
                     root.hasNonNull("etcd_free_bytes")
-                            ? root.path("etcd_free_bytes").asLong()
+                            ? root.path("etcd_free_bytes").asLong(0)
                             : null);
-        } catch (JsonProcessingException | IllegalArgumentException other) {
+        } catch (JacksonException | IllegalArgumentException other) {
             throw new IOException("the handshake response is invalid", other);
         }
     }

@@ -1,12 +1,13 @@
 package io.tamada.rest.greeting;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.membership.Handshake;
 import io.tamada.platform.json.BoundedJson;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// One round of handshakes with other nodes. Its nonce ties the responses to this round.
 public final class HandshakeRound {
@@ -31,7 +32,10 @@ public final class HandshakeRound {
     ///
     /// @throws IOException if the first response contains no challenge.
     public String pathAfter(String challenged) throws IOException {
-        String challenge = JSON.readTree(challenged).path(HandshakeApi.CHALLENGE).asText();
+        String challenge =
+                Json.checked(() -> JSON.readTree(challenged))
+                        .path(HandshakeApi.CHALLENGE)
+                        .asString("");
         if (!challenge.matches("[0-9a-f.]{1,200}")) {
             throw new IOException(
                     "the server at this address is not a Tamada node with managed etcd");
@@ -49,9 +53,10 @@ public final class HandshakeRound {
 
     /// @throws IOException if the server has not proved that it knows the cluster secret.
     public Handshake handshake(String answer) throws IOException {
-        JsonNode root = JSON.readTree(answer);
-        String text = root.path(HandshakeApi.HANDSHAKE).asText();
-        if (!key.verify(root.path(HandshakeApi.PROOF).asText(), HandshakeApi.OPEN, nonce, text)) {
+        JsonNode root = Json.checked(() -> JSON.readTree(answer));
+        String text = root.path(HandshakeApi.HANDSHAKE).asString("");
+        if (!key.verify(
+                root.path(HandshakeApi.PROOF).asString(""), HandshakeApi.OPEN, nonce, text)) {
             throw new IOException("the node did not authenticate with the cluster secret");
         }
         return HandshakeCodec.read(text);

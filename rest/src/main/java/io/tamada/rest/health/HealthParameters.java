@@ -50,12 +50,11 @@ public record HealthParameters(
         }
         String lag = query.get("lag");
         SortedMap<String, String> tags = new TreeMap<>();
-        query.forEach(
-                (key, value) -> {
-                    if (key.startsWith(TAG_PREFIX)) {
-                        tags.put(key.substring(TAG_PREFIX.length()), value);
-                    }
-                });
+        query.forEach((key, value) -> {
+            if (key.startsWith(TAG_PREFIX)) {
+                tags.put(key.substring(TAG_PREFIX.length()), value);
+            }
+        });
         return new HealthParameters(
                 lag == null ? OptionalLong.empty() : ByteCount.parse(lag),
                 query.get("replication_state"),

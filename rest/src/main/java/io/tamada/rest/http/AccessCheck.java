@@ -91,6 +91,7 @@ record AccessCheck(AccessControl admission, FailsafeApi failsafe) {
                 request, rule, () -> admission.judge(client, level == AccessLevel.AUTHENTICATED));
     }
 
+    @SuppressWarnings("RefactorSwitch")
     private static AccessResult decide(
             RoutedRequest request, EndpointRule rule, Supplier<AccessDecision> judge) {
         switch (judge.get()) {

@@ -41,10 +41,8 @@ final class Errors {
     static ReadResponse notAllowed(String path, String method, Collection<String> declared) {
         String allowed =
                 METHOD_ORDER.stream()
-                        .filter(
-                                name ->
-                                        declared.contains(
-                                                READ_METHODS.contains(name) ? "GET" : name))
+                        .filter(name ->
+                                declared.contains(READ_METHODS.contains(name) ? "GET" : name))
                         .collect(Collectors.joining(", "));
         ReadResponse error =
                 of(

@@ -113,6 +113,8 @@ public final class HttpServer implements AutoCloseable {
         properties.put("micronaut.server.thread-selection", "MANUAL");
         properties.put("micronaut.server.date-header", false);
         properties.put("micronaut.server.cors.localhost-pass-through", true);
+        // Health checks and local proxies send any host name to a loopback address.
+        properties.put("micronaut.server.loopback-host-check", false);
         properties.put("micronaut.server.max-request-size", MAXIMUM_REQUEST_BYTES);
         properties.put("micronaut.server.netty.max-header-size", MAXIMUM_HEADER_BYTES);
         properties.put(

@@ -1,12 +1,5 @@
 package io.tamada.rest.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import io.micronaut.context.annotation.Replaces;
 import io.micronaut.core.type.Argument;
 import io.micronaut.core.type.Headers;
@@ -16,7 +9,6 @@ import io.micronaut.http.MediaType;
 import io.micronaut.http.annotation.Consumes;
 import io.micronaut.http.annotation.Produces;
 import io.micronaut.http.body.MessageBodyHandler;
-import io.micronaut.http.netty.body.NettyJsonHandler;
 import io.micronaut.json.body.JsonMessageHandler;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
@@ -27,10 +19,18 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /// Reads and writes the records of controllers with [ApiJson], so that the agent needs no second
 /// JSON library.
@@ -38,18 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// A component of a request record is required unless it is `@Nullable` or a `boolean`, and an
 /// unknown field is an error. Messages name fields but never quote values, which may be passwords.
 @Singleton
-@Replaces(NettyJsonHandler.class)
+@Replaces(JsonMessageHandler.class)
 @Produces(MediaType.APPLICATION_JSON)
 @Consumes(MediaType.APPLICATION_JSON)
-sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
-
-    /// Micronaut has two JSON handlers that fail without its mapper, and a bean can replace only
-    /// one.
-    @Singleton
-    @Replaces(JsonMessageHandler.class)
-    @Produces(MediaType.APPLICATION_JSON)
-    @Consumes(MediaType.APPLICATION_JSON)
-    static final class FallbackReplacement<T> extends JsonBodyCodec<T> {}
+final class JsonBodyCodec<T> implements MessageBodyHandler<T> {
 
     private static final int MAX_NAME_LENGTH = 100;
 
@@ -71,7 +63,7 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
                     .reader()
                     .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .treeToValue(json, type.getType());
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw rejection(e);
         }
     }
@@ -103,9 +95,9 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
     private static JsonNode parse(InputStream body) {
         try {
             return ApiJson.MAPPER.readTree(body);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException | JacksonException e) {
             String position =
-                    e instanceof JsonProcessingException syntax && syntax.getLocation() != null
+                    e instanceof JacksonException syntax && syntax.getLocation() != null
                             ? " (line %d, column %d)"
                                     .formatted(
                                             syntax.getLocation().getLineNr(),
@@ -123,8 +115,7 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
         if (type.isContainerType()) {
             json.forEach(element -> requireValue(type.getContentType(), element, prefix + "*"));
         } else if (type.isRecordType() && json.isObject()) {
-            for (BeanPropertyDefinition field :
-                    ApiJson.MAPPER.getDeserializationConfig().introspect(type).findProperties()) {
+            for (BeanPropertyDefinition field : properties(type)) {
                 if (json.hasNonNull(field.getName()) || isRequired(type, field)) {
                     requireValue(
                             field.getPrimaryType(),
@@ -133,6 +124,12 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
                 }
             }
         }
+    }
+
+    private static List<BeanPropertyDefinition> properties(JavaType type) {
+        var classes = ApiJson.MAPPER.deserializationConfig().classIntrospectorInstance();
+        return classes.introspectForDeserialization(type, classes.introspectClassAnnotations(type))
+                .findProperties();
     }
 
     private static void requireValue(JavaType type, JsonNode value, String name) {
@@ -152,11 +149,11 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
         return false;
     }
 
-    private static ProblemException rejection(JsonProcessingException failure) {
+    private static ProblemException rejection(JacksonException failure) {
         if (failure.getCause() instanceof ProblemException ofConstructor) {
             return ofConstructor;
         }
-        String field = failure instanceof JsonMappingException mapping ? fieldOf(mapping) : "";
+        String field = failure instanceof DatabindException mapping ? fieldOf(mapping) : "";
         if (failure instanceof UnrecognizedPropertyException unknown) {
             return ProblemException.invalidRequest(
                     "The field %s is unknown. The known fields are %s."
@@ -173,14 +170,12 @@ sealed class JsonBodyCodec<T> implements MessageBodyHandler<T> {
                         : "The field " + field + " has an invalid type or value.");
     }
 
-    private static String fieldOf(JsonMappingException failure) {
+    private static String fieldOf(DatabindException failure) {
         String path =
                 failure.getPath().stream()
-                        .map(
-                                step ->
-                                        Objects.requireNonNullElse(
-                                                step.getFieldName(),
-                                                Integer.toString(step.getIndex())))
+                        .map(step ->
+                                Objects.requireNonNullElse(
+                                        step.getPropertyName(), Integer.toString(step.getIndex())))
                         .collect(Collectors.joining("."));
         return path.substring(0, Math.min(path.length(), MAX_NAME_LENGTH));
     }

@@ -1,11 +1,8 @@
 package io.tamada.rest.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
 import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.Problem;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
@@ -13,6 +10,10 @@ import java.nio.charset.Charset;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Limits the memory that the parsed bodies of all requests occupy together. A tree of JSON nodes
 /// can be fifty times as large as its text, so the tokens are counted before a controller runs.
@@ -87,22 +88,20 @@ final class ParsingMemory {
                                 body.arrayOffset() + body.position(),
                                 body.remaining());
         return Math.max(
-                countTokens(() -> COUNTING.createParser(bytes.get())),
-                countTokens(
-                        () -> COUNTING.createParser(new InputStreamReader(bytes.get(), charset))));
+                countTokens(() -> COUNTING.createParser(ObjectReadContext.empty(), bytes.get())),
+                countTokens(() ->
+                        COUNTING.createParser(
+                                ObjectReadContext.empty(),
+                                new InputStreamReader(bytes.get(), charset))));
     }
 
-    private interface ParserSource {
-        JsonParser open() throws IOException;
-    }
-
-    private static int countTokens(ParserSource source) {
+    private static int countTokens(Supplier<JsonParser> source) {
         int tokens = 0;
-        try (JsonParser parser = source.open()) {
+        try (JsonParser parser = source.get()) {
             while (tokens <= MAX_TOKENS && parser.nextToken() != null) {
                 tokens++;
             }
-        } catch (IOException _) {
+        } catch (JacksonException _) {
             // The controller's parser stops at the same error, and reports it.
         }
         return tokens;

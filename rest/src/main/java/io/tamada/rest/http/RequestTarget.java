@@ -36,12 +36,11 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
         try {
             SequencedMap<String, String> query = new LinkedHashMap<>();
             parts.parameters()
-                    .forEach(
-                            (name, values) ->
-                                    values.stream()
-                                            .filter(value -> !value.isEmpty())
-                                            .findFirst()
-                                            .ifPresent(value -> query.put(name, value)));
+                    .forEach((name, values) ->
+                            values.stream()
+                                    .filter(value -> !value.isEmpty())
+                                    .findFirst()
+                                    .ifPresent(value -> query.put(name, value)));
             return new RequestTarget(parts.path(), query, Set.copyOf(parts.parameters().keySet()));
         } catch (IllegalArgumentException brokenEscape) {
             return null;
@@ -70,11 +69,10 @@ public record RequestTarget(String path, SequencedMap<String, String> query, Set
         return names.isEmpty()
                 ? encodedEndpoint()
                 : names.stream()
-                        .map(
-                                name ->
-                                        UrlText.component(name)
-                                                + "="
-                                                + UrlText.component(query.getOrDefault(name, "")))
+                        .map(name ->
+                                UrlText.component(name)
+                                        + "="
+                                        + UrlText.component(query.getOrDefault(name, "")))
                         .collect(Collectors.joining("&", encodedEndpoint() + "?", ""));
     }
 

@@ -1,10 +1,10 @@
 package io.tamada.rest.openapi;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.rest.health.FeatureHealthChecks;
 import io.tamada.rest.health.HealthCheck;
 import io.tamada.rest.http.HealthPath;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Describes the health checks, which have no controller from which the compiler could do so.
 final class HealthOperations {
@@ -15,14 +15,12 @@ final class HealthOperations {
     private HealthOperations() {}
 
     static void addTo(ObjectNode paths) {
-        HealthPath.SERVER_CHECKS.forEach(
-                (path, check) -> {
-                    ObjectNode operation =
-                            add(paths, path, "Checks whether " + condition(check) + ".");
-                    addParameters(operation, check);
-                    response(operation, "200", "The check has passed.").put("$ref", STATUS);
-                    response(operation, "503", "The check has failed.").put("$ref", STATUS);
-                });
+        HealthPath.SERVER_CHECKS.forEach((path, check) -> {
+            ObjectNode operation = add(paths, path, "Checks whether " + condition(check) + ".");
+            addParameters(operation, check);
+            response(operation, "200", "The check has passed.").put("$ref", STATUS);
+            response(operation, "503", "The check has failed.").put("$ref", STATUS);
+        });
         for (String path : FeatureHealthChecks.PATHS) {
             String pooler = path.endsWith("/read-only") ? "read-only" : "read-write";
             ObjectNode operation =

@@ -1,7 +1,6 @@
 package io.tamada.rest.openapi;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.platform.json.Json;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.Problem;
 import java.io.IOException;
@@ -13,6 +12,8 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Joins the descriptions that micronaut-openapi has generated for the modules on the class path,
 /// and adds what the generator cannot see: health checks, access rules and the common errors.
@@ -42,20 +43,16 @@ public final class OpenApiDocument {
         for (URL resource : Collections.list(loader.getResources(MODULE_RESOURCE))) {
             ObjectNode module = load(resource);
             module.withObjectProperty("paths")
-                    .forEachEntry(
-                            (path, item) ->
-                                    paths.withObjectProperty(path).setAll((ObjectNode) item));
+                    .forEachEntry((path, item) ->
+                            paths.withObjectProperty(path).setAll((ObjectNode) item));
             module.at("/components/schemas")
                     .forEachEntry((name, schema) -> addSchema(schemas, name, schema));
         }
         SecurityRequirements.addTo(paths, loader);
         HealthOperations.addTo(paths);
-        paths.forEachEntry(
-                (path, item) ->
-                        item.forEach(
-                                operation ->
-                                        addErrors(
-                                                path, operation.withObjectProperty("responses"))));
+        paths.forEachEntry((path, item) ->
+                item.forEach(
+                        operation -> addErrors(path, operation.withObjectProperty("responses"))));
         paths.findValues("schema").forEach(SchemaConventions::apply);
         schemas.forEach(SchemaConventions::apply);
         sort(paths);
@@ -65,7 +62,7 @@ public final class OpenApiDocument {
 
     private static ObjectNode load(URL resource) throws IOException {
         try (InputStream in = resource.openStream()) {
-            return (ObjectNode) ApiJson.MAPPER.readTree(in);
+            return (ObjectNode) Json.checked(() -> ApiJson.MAPPER.readTree(in));
         }
     }
 
@@ -81,27 +78,26 @@ public final class OpenApiDocument {
     /// typed body is the plain-text message of a command.
     private static void addErrors(String path, ObjectNode responses) {
         boolean versioned = path.startsWith("/v1/");
-        responses.forEachEntry(
-                (status, response) -> {
-                    boolean untyped =
-                            !response.has("content")
-                                    || response.at("/content/application~1json/schema/format")
-                                            .asText()
-                                            .equals("byte");
-                    if (untyped && !versioned) {
-                        response.withObjectProperty("content")
-                                .removeAll()
-                                .putObject("text/html")
-                                .putObject("schema")
-                                .put("type", "string");
-                    } else if (untyped && status.matches("[45]..")) {
-                        response.withObjectProperty("content")
-                                .removeAll()
-                                .putObject(Problem.MEDIA_TYPE)
-                                .putObject("schema")
-                                .put("$ref", "#/components/schemas/Problem");
-                    }
-                });
+        responses.forEachEntry((status, response) -> {
+            boolean untyped =
+                    !response.has("content")
+                            || response.at("/content/application~1json/schema/format")
+                                    .asString("")
+                                    .equals("binary");
+            if (untyped && !versioned) {
+                response.withObjectProperty("content")
+                        .removeAll()
+                        .putObject("text/html")
+                        .putObject("schema")
+                        .put("type", "string");
+            } else if (untyped && status.matches("[45]..")) {
+                response.withObjectProperty("content")
+                        .removeAll()
+                        .putObject(Problem.MEDIA_TYPE)
+                        .putObject("schema")
+                        .put("$ref", "#/components/schemas/Problem");
+            }
+        });
         responses
                 .putObject("default")
                 .put("$ref", "#/components/responses/" + (versioned ? "Problem" : "Error"));

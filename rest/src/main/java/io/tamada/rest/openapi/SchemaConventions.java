@@ -1,10 +1,10 @@
 package io.tamada.rest.openapi;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.tamada.rest.api.ApiJson;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Adapts the generated schemas to OpenAPI 3.1 and to the way in which [ApiJson] writes records.
 final class SchemaConventions {
@@ -20,23 +20,27 @@ final class SchemaConventions {
         // A nullable component is omitted, unless it is marked as required: then it is written as
         // null.
         for (JsonNode name : schema.path("required")) {
-            if (schema.path("properties").path(name.asText()) instanceof ObjectNode field
+            if (schema.path("properties").path(name.asString("")) instanceof ObjectNode field
                     && field.has("nullable")
-                    && field.path("type").isTextual()) {
-                String type = field.path("type").asText();
+                    && field.path("type").isString()) {
+                String type = field.path("type").asString("");
                 field.putArray("type").add(type).add("null");
             }
         }
         schema.remove("nullable");
+        if (schema.path("additionalProperties").booleanValue(false)) {
+            // This is the default.
+            schema.remove("additionalProperties");
+        }
         // The generator describes Object as a JSON object, but a list or a map of it has any
         // values.
         for (String element : List.of("items", "additionalProperties")) {
+            apply(schema.path(element));
             if (schema.path(element) instanceof ObjectNode values
                     && values.size() == 1
-                    && values.path("type").asText().equals("object")) {
+                    && values.path("type").asString("").equals("object")) {
                 values.removeAll();
             }
-            apply(schema.path(element));
         }
         for (String children : List.of("properties", "allOf", "anyOf", "oneOf")) {
             schema.path(children).forEach(SchemaConventions::apply);
@@ -51,14 +55,10 @@ final class SchemaConventions {
             ObjectNode properties = schema.withObjectProperty("properties");
             parts.remove(parts.size() - 1)
                     .path("properties")
-                    .forEachEntry((name, field) -> properties.set(snakeCase(name), field));
+                    .forEachEntry((name, field) -> properties.set(ApiJson.fieldName(name), field));
             JsonNode required = schema.path("required");
             ArrayNode converted = schema.putArray("required");
-            required.forEach(name -> converted.add(snakeCase(name.asText())));
+            required.forEach(name -> converted.add(ApiJson.fieldName(name.asString(""))));
         }
-    }
-
-    private static String snakeCase(String name) {
-        return PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE.translate(name);
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.rest.openapi;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.core.annotation.AnnotationMetadata;
 import io.micronaut.core.io.service.SoftServiceLoader;
 import io.micronaut.core.naming.NameUtils;
@@ -13,6 +11,8 @@ import io.tamada.rest.api.AccessLevel;
 import io.tamada.rest.http.EndpointRule;
 import java.util.List;
 import java.util.Locale;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Derives the security of each operation from the [EndpointRule] that the server enforces.
 final class SecurityRequirements {

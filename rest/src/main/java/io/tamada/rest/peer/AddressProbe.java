@@ -1,16 +1,17 @@
 package io.tamada.rest.peer;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.platform.http.PeerRequest;
 import io.tamada.platform.http.PeerRound;
 import io.tamada.platform.http.PeerTls;
 import io.tamada.platform.http.WebResponse;
 import io.tamada.platform.json.BoundedJson;
+import io.tamada.platform.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Who answers at an address.
 public final class AddressProbe {
@@ -44,12 +45,13 @@ public final class AddressProbe {
             new PeerRound.ResponseParser<>() {
                 @Override
                 public ProbedAgent answered(String name, WebResponse answer) throws IOException {
-                    JsonNode patroni = JSON.readTree(answer.body()).path("patroni");
+                    JsonNode patroni =
+                            Json.checked(() -> JSON.readTree(answer.body())).path("patroni");
                     return patroni.has("scope") && patroni.has("name")
                             ? new ProbedAgent(
                                     new Agent(
-                                            patroni.path("scope").asText(),
-                                            patroni.path("name").asText()))
+                                            patroni.path("scope").asString(""),
+                                            patroni.path("name").asString("")))
                             : new ProbedAgent(null);
                 }
 

@@ -1,19 +1,18 @@
 package io.tamada.rest.peer;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.failover.PeerReport;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.json.BoundedJson;
-import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Reads the status document of another member, which may run Tamada or any version of Patroni.
 ///
@@ -34,10 +33,8 @@ public final class PeerDocument {
         JsonNode document;
         try {
             document = JSON.readTree(body);
-        } catch (JsonProcessingException garbage) {
+        } catch (JacksonException garbage) {
             return new PeerReport.Unreachable(name, "its response is not JSON");
-        } catch (IOException impossible) {
-            return new PeerReport.Unreachable(name, "its response cannot be read");
         }
         if (document == null || !document.isObject()) {
             return new PeerReport.Unreachable(name, "its response is not a JSON object");
@@ -49,22 +46,22 @@ public final class PeerDocument {
             position = lsn(replaysOwn.path("reached"));
         }
         // An agent that has just started has not looked yet.
-        boolean hasLooked = !document.path("state").asText("").equals(STARTING);
+        boolean hasLooked = !document.path("state").asString("").equals(STARTING);
         if (position == null
                 && hasLooked
-                && document.path("role").asText("").equals(WITHOUT_DATA)) {
+                && document.path("role").asString("").equals(WITHOUT_DATA)) {
             return new PeerReport.WithoutData(name);
         }
         if (position == null) {
             return new PeerReport.Unreachable(
                     name, "it reports no WAL position; its state is " + state(document));
         }
-        String role = document.path("role").asText("");
+        String role = document.path("role").asString("");
         return new PeerReport.Answered(
                 name,
                 document.path("tamada").path("promotes").asBoolean(false)
                         || ((role.equals("primary") || role.equals("master"))
-                                && document.path("state").asText("").equals("running")),
+                                && document.path("state").asString("").equals("running")),
                 timeline(document.path("timeline")),
                 position,
                 tags(document.path("tags")),
@@ -75,7 +72,7 @@ public final class PeerDocument {
     /// The state comes from another machine and is only displayed, so only a short token is
     /// accepted.
     private static String state(JsonNode document) {
-        String state = document.path("state").asText("");
+        String state = document.path("state").asString("");
         return state.matches("[a-z ]{1,40}") ? state : "unknown";
     }
 
@@ -96,12 +93,12 @@ public final class PeerDocument {
 
     private static @Nullable Lsn lsn(JsonNode number) {
         return number.isIntegralNumber() && number.canConvertToLong()
-                ? new Lsn(number.longValue())
+                ? new Lsn(number.longValue(0))
                 : null;
     }
 
     private static @Nullable Timeline timeline(JsonNode number) {
-        return number.isInt() && number.intValue() >= 1 ? new Timeline(number.intValue()) : null;
+        return number.isInt() && number.intValue(0) >= 1 ? new Timeline(number.intValue(0)) : null;
     }
 
     private static MemberTags tags(JsonNode node) {
@@ -109,13 +106,13 @@ public final class PeerDocument {
         for (Map.Entry<String, JsonNode> tag : node.properties()) {
             JsonNode value = tag.getValue();
             if (value.isBoolean()) {
-                tags.put(tag.getKey(), value.booleanValue());
+                tags.put(tag.getKey(), value.booleanValue(false));
             } else if (value.isIntegralNumber() && value.canConvertToLong()) {
-                tags.put(tag.getKey(), value.longValue());
+                tags.put(tag.getKey(), value.longValue(0));
             } else if (value.isNumber()) {
-                tags.put(tag.getKey(), value.doubleValue());
-            } else if (value.isTextual()) {
-                tags.put(tag.getKey(), value.textValue());
+                tags.put(tag.getKey(), value.doubleValue(0));
+            } else if (value.isString()) {
+                tags.put(tag.getKey(), value.stringValue(null));
             }
         }
         return new MemberTags(tags);

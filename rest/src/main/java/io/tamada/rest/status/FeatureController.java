@@ -30,9 +30,8 @@ final class FeatureController {
         return reports.reports().stream()
                 .filter(report -> report.name().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ProblemException(
-                                        404, "not_found", "this member has no feature " + name));
+                .orElseThrow(() ->
+                        new ProblemException(
+                                404, "not_found", "this member has no feature " + name));
     }
 }

@@ -1,21 +1,24 @@
 package io.tamada.rest.status;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The state of one feature on one member.
 ///
 /// @param healthy whether the feature is running and none of its checks has the grade `FAIL`.
 /// @param checks the failures and hangs that the agent has recorded, then the feature's own checks.
-/// @param status the feature's status section; absent if it has none or did not return it.
 public record FeatureReport(
         String name,
         FeatureState state,
         boolean healthy,
         List<FeatureCheck> checks,
-        @Nullable JsonNode status) {
+        @Schema(
+                        description =
+                                "the feature's status section; absent if it has none or did not return it.")
+                @Nullable JsonNode status) {
 
     /// The path at which an agent serves a [FeatureList].
     public static final String PATH = "/v1/features";

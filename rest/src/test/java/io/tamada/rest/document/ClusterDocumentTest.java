@@ -2,8 +2,6 @@ package io.tamada.rest.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.FailoverRequest;
 import io.tamada.core.cluster.PauseNote;
 import io.tamada.core.cluster.SyncState;
@@ -12,6 +10,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ServerProcess;
 import io.tamada.core.postgres.ServerStatus;
+import io.tamada.platform.json.Json;
 import io.tamada.rest.ApiFixture;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -19,10 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ClusterDocumentTest {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private final ApiFixture world = new ApiFixture();
 
     private JsonNode document() throws IOException {
@@ -30,7 +29,7 @@ class ClusterDocumentTest {
         DocumentHeader header =
                 new DocumentHeader(
                         "demo", new MemberName("node-a"), null, world.tags, "0.1.0", "4.1.3");
-        return JSON.readTree(
+        return Json.MAPPER.readTree(
                 ApiJson.bytes(
                         ClusterDocument.of(
                                 header,
@@ -45,7 +44,7 @@ class ClusterDocumentTest {
         assertThat(document().at("/tamada").has("pause")).isFalse();
         world.pauseNote = new PauseNote("a new kernel", "2026-08-01T06:00:00+02:00");
         JsonNode document = document();
-        assertThat(document.at("/pause").booleanValue()).isTrue();
+        assertThat(document.at("/pause").booleanValue(false)).isTrue();
         assertThat(document.at("/tamada/pause").toString())
                 .isEqualTo("{\"reason\":\"a new kernel\",\"until\":\"2026-08-01T06:00:00+02:00\"}");
     }
@@ -66,10 +65,10 @@ class ClusterDocumentTest {
                                 + "\"receive_lag\":1000,\"receive_lsn\":\"0/2FFFD68\","
                                 + "\"replay_lag\":2000,\"replay_lsn\":\"0/2FFF980\","
                                 + "\"lag\":1000,\"lsn\":\"0/2FFFD68\"}");
-        assertThat(document.get("scope").textValue()).isEqualTo("demo");
+        assertThat(document.get("scope").stringValue(null)).isEqualTo("demo");
         assertThat(document.has("pause")).isFalse();
         assertThat(document.has("scheduled_switchover")).isFalse();
-        assertThat(document.at("/tamada/rule/sentence").textValue())
+        assertThat(document.at("/tamada/rule/sentence").stringValue(null))
                 .isEqualTo("following the leader");
     }
 
@@ -78,20 +77,20 @@ class ClusterDocumentTest {
             throws IOException {
         world.leader = null;
         JsonNode member = document().at("/members/0");
-        assertThat(member.get("role").textValue()).isEqualTo("replica");
-        assertThat(member.get("receive_lag").textValue()).isEqualTo("unknown");
-        assertThat(member.get("lag").intValue()).isZero();
+        assertThat(member.get("role").stringValue(null)).isEqualTo("replica");
+        assertThat(member.get("receive_lag").stringValue(null)).isEqualTo("unknown");
+        assertThat(member.get("lag").intValue(0)).isZero();
     }
 
     @Test
     void synchronousMembersAndStandbyLeadersHaveRolesOfTheirOwn() throws IOException {
         world.sync = new SyncState("node-a", List.of("node-b"), 0);
         world.synchronousMode = SynchronousMode.ON;
-        assertThat(document().at("/members/1/role").textValue()).isEqualTo("sync_standby");
+        assertThat(document().at("/members/1/role").stringValue(null)).isEqualTo("sync_standby");
         world.synchronousMode = SynchronousMode.QUORUM;
-        assertThat(document().at("/members/1/role").textValue()).isEqualTo("quorum_standby");
+        assertThat(document().at("/members/1/role").stringValue(null)).isEqualTo("quorum_standby");
         world.standbyCluster = true;
-        assertThat(document().at("/members/0/role").textValue()).isEqualTo("standby_leader");
+        assertThat(document().at("/members/0/role").stringValue(null)).isEqualTo("standby_leader");
     }
 
     @Test
@@ -102,13 +101,13 @@ class ClusterDocumentTest {
         world.synchronous = new ServerStatus.SyncStatus("node-b", ClientAdmission.SHUT, true);
         world.process = new ServerProcess.Answering(world.primaryStatus());
         JsonNode part = document().get("tamada");
-        assertThat(part.get("client_gate_shut").booleanValue()).isTrue();
+        assertThat(part.get("client_gate_shut").booleanValue(false)).isTrue();
         JsonNode standby = part.at("/replication/0");
-        assertThat(standby.get("application_name").textValue()).isEqualTo("node-b");
-        assertThat(standby.get("flush_lag_bytes").intValue()).isZero();
-        assertThat(standby.get("replay_lag_bytes").intValue()).isEqualTo(4096);
-        assertThat(standby.get("flush_lag_seconds").doubleValue()).isEqualTo(0.02);
-        assertThat(standby.get("replay_lag_seconds").doubleValue()).isEqualTo(1.5);
+        assertThat(standby.get("application_name").stringValue(null)).isEqualTo("node-b");
+        assertThat(standby.get("flush_lag_bytes").intValue(0)).isZero();
+        assertThat(standby.get("replay_lag_bytes").intValue(0)).isEqualTo(4096);
+        assertThat(standby.get("flush_lag_seconds").doubleValue(0)).isEqualTo(0.02);
+        assertThat(standby.get("replay_lag_seconds").doubleValue(0)).isEqualTo(1.5);
     }
 
     @Test
@@ -117,7 +116,7 @@ class ClusterDocumentTest {
         world.failover =
                 new FailoverRequest("node-a", "node-b", "2026-02-03T04:05:06+00:00", null, 6);
         JsonNode document = document();
-        assertThat(document.get("pause").booleanValue()).isTrue();
+        assertThat(document.get("pause").booleanValue(false)).isTrue();
         assertThat(document.get("scheduled_switchover").toString())
                 .isEqualTo(
                         "{\"at\":\"2026-02-03T04:05:06+00:00\",\"from\":\"node-a\","

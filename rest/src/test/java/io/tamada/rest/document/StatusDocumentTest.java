@@ -2,8 +2,6 @@ package io.tamada.rest.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.core.cluster.SyncState;
 import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.fencing.FencingStatus;
@@ -17,6 +15,7 @@ import io.tamada.core.member.RejoinNote;
 import io.tamada.core.member.RejoinStep;
 import io.tamada.core.rejoin.ProgressWatch;
 import io.tamada.core.rejoin.RejoinState;
+import io.tamada.platform.json.Json;
 import io.tamada.rest.ApiFixture;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.HealthFacts;
@@ -27,10 +26,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class StatusDocumentTest {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private final ApiFixture world = new ApiFixture();
 
     static StatusFacts facts(ApiFixture world, long logQueueSize) {
@@ -55,7 +54,7 @@ class StatusDocumentTest {
         assertThat(document.toJson())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo(ApiJson.text(document));
-        return JSON.readTree(document.toJson());
+        return Json.MAPPER.readTree(document.toJson());
     }
 
     @Test
@@ -70,20 +69,20 @@ class StatusDocumentTest {
     void aPrimaryReadsAsPatroniWritesIt() throws IOException {
         world.primary();
         JsonNode document = document();
-        assertThat(document.get("state").textValue()).isEqualTo("running");
-        assertThat(document.get("role").textValue()).isEqualTo("primary");
-        assertThat(document.get("postmaster_start_time").textValue())
+        assertThat(document.get("state").stringValue(null)).isEqualTo("running");
+        assertThat(document.get("role").stringValue(null)).isEqualTo("primary");
+        assertThat(document.get("postmaster_start_time").stringValue(null))
                 .isEqualTo("2026-01-02 03:04:05.678901+00:00");
-        assertThat(document.get("server_version").intValue()).isEqualTo(150_008);
-        assertThat(document.get("timeline").intValue()).isEqualTo(3);
+        assertThat(document.get("server_version").intValue(0)).isEqualTo(150_008);
+        assertThat(document.get("timeline").intValue(0)).isEqualTo(3);
         assertThat(document.get("xlog").toString()).isEqualTo("{\"location\":50331984}");
         assertThat(document.get("replication").toString())
                 .isEqualTo(
                         "[{\"usename\":\"replicator\",\"application_name\":\"node-b\","
                                 + "\"client_addr\":\"10.1.0.12\",\"state\":\"streaming\","
                                 + "\"sync_state\":\"async\",\"sync_priority\":0}]");
-        assertThat(document.get("dcs_last_seen").longValue()).isEqualTo(1_767_323_045L);
-        assertThat(document.get("database_system_identifier").textValue())
+        assertThat(document.get("dcs_last_seen").longValue(0)).isEqualTo(1_767_323_045L);
+        assertThat(document.get("database_system_identifier").stringValue(null))
                 .isEqualTo(ApiFixture.SYSTEM.value());
         assertThat(document.get("patroni").toString())
                 .isEqualTo("{\"version\":\"4.1.3\",\"scope\":\"demo\",\"name\":\"node-a\"}");
@@ -98,8 +97,8 @@ class StatusDocumentTest {
     void aStandbyTellsWhatItReceivedAndReplayed() throws IOException {
         world.standby();
         JsonNode document = document();
-        assertThat(document.get("role").textValue()).isEqualTo("replica");
-        assertThat(document.get("replication_state").textValue()).isEqualTo("streaming");
+        assertThat(document.get("role").stringValue(null)).isEqualTo("replica");
+        assertThat(document.get("replication_state").stringValue(null)).isEqualTo("streaming");
         assertThat(document.get("xlog").toString())
                 .isEqualTo(
                         "{\"received_location\":50331984,\"replayed_location\":50331984,"
@@ -117,7 +116,7 @@ class StatusDocumentTest {
         world.synchronousMode = SynchronousMode.QUORUM;
         world.standby();
         assertThat(document().has("xlog")).isFalse();
-        assertThat(document().get("state").textValue()).isEqualTo("running");
+        assertThat(document().get("state").stringValue(null)).isEqualTo("running");
         world.replaysOwn = false;
         world.standby();
         assertThat(document().has("xlog")).isTrue();
@@ -129,11 +128,11 @@ class StatusDocumentTest {
         world.sync = new SyncState("node-b", List.of("node-a"), 0);
         world.synchronousMode = SynchronousMode.ON;
         world.standby();
-        assertThat(document().get("sync_standby").booleanValue()).isTrue();
+        assertThat(document().get("sync_standby").booleanValue(false)).isTrue();
         world.synchronousMode = SynchronousMode.QUORUM;
         world.standby();
         assertThat(document().has("sync_standby")).isFalse();
-        assertThat(document().get("quorum_standby").booleanValue()).isTrue();
+        assertThat(document().get("quorum_standby").booleanValue(false)).isTrue();
     }
 
     @Test
@@ -141,20 +140,20 @@ class StatusDocumentTest {
         world.primary();
         world.pass(Duration.ofSeconds(4));
         JsonNode document = document();
-        assertThat(document.get("state").textValue()).isEqualTo("unknown");
+        assertThat(document.get("state").stringValue(null)).isEqualTo("unknown");
         assertThat(document.has("xlog")).isFalse();
         world.unresponsive(MemberState.STOPPED);
-        assertThat(document().get("state").textValue()).isEqualTo("stopped");
-        assertThat(document().get("role").textValue()).isEqualTo("replica");
+        assertThat(document().get("state").stringValue(null)).isEqualTo("stopped");
+        assertThat(document().get("role").stringValue(null)).isEqualTo("replica");
     }
 
     @Test
     void beforeAnythingIsKnownTheStateIsStarting() throws IOException {
         JsonNode document = written(StatusDocument.of(facts(world, 0), HealthVerdict.STARTING));
-        assertThat(document.get("state").textValue()).isEqualTo("starting");
-        assertThat(document.get("role").textValue()).isEqualTo("uninitialized");
-        assertThat(document.get("cluster_unlocked").booleanValue()).isTrue();
-        assertThat(document.at("/tamada/unhealthy").textValue())
+        assertThat(document.get("state").stringValue(null)).isEqualTo("starting");
+        assertThat(document.get("role").stringValue(null)).isEqualTo("uninitialized");
+        assertThat(document.get("cluster_unlocked").booleanValue(false)).isTrue();
+        assertThat(document.at("/tamada/unhealthy").stringValue(null))
                 .isEqualTo(HealthVerdict.STARTING.message());
     }
 
@@ -171,7 +170,8 @@ class StatusDocumentTest {
         assertThat(document().at("/tamada/guard").toString())
                 .isEqualTo(
                         "{\"mode\":\"automatic\",\"state\":\"fired\",\"kills\":7,\"repairs\":1}");
-        assertThat(document().at("/tamada/watchdog/reason").textValue()).isEqualTo("no device");
+        assertThat(document().at("/tamada/watchdog/reason").stringValue(null))
+                .isEqualTo("no device");
         assertThat(document().has("watchdog_failed")).isFalse();
     }
 
@@ -182,7 +182,7 @@ class StatusDocumentTest {
                         Layer.unavailable(FencingMode.REQUIRED, "it does not start", world.now),
                         Layer.OFF);
         world.standby();
-        assertThat(document().get("watchdog_failed").booleanValue()).isTrue();
+        assertThat(document().get("watchdog_failed").booleanValue(false)).isTrue();
     }
 
     @Test
@@ -199,13 +199,13 @@ class StatusDocumentTest {
         JsonNode document = written(StatusDocument.of(facts(world, 3), HealthVerdict.HEALTHY));
         assertThat(document.get("tags").toString())
                 .isEqualTo("{\"nofailover\":true,\"rank\":7,\"zone\":\"north\"}");
-        assertThat(document.get("pause").booleanValue()).isTrue();
-        assertThat(document.get("cluster_unlocked").booleanValue()).isTrue();
-        assertThat(document.get("logger_queue_size").intValue()).isEqualTo(3);
-        assertThat(document.get("logger_records_lost").intValue()).isEqualTo(5);
-        assertThat(document.at("/tamada/why_not").textValue()).isEqualTo("nofailover is set");
-        assertThat(document.at("/tamada/rule/code").textValue()).isEqualTo("F810");
-        assertThat(document.at("/tamada/rule/because").textValue()).isEqualTo("node-b leads");
+        assertThat(document.get("pause").booleanValue(false)).isTrue();
+        assertThat(document.get("cluster_unlocked").booleanValue(false)).isTrue();
+        assertThat(document.get("logger_queue_size").intValue(0)).isEqualTo(3);
+        assertThat(document.get("logger_records_lost").intValue(0)).isEqualTo(5);
+        assertThat(document.at("/tamada/why_not").stringValue(null)).isEqualTo("nofailover is set");
+        assertThat(document.at("/tamada/rule/code").stringValue(null)).isEqualTo("F810");
+        assertThat(document.at("/tamada/rule/because").stringValue(null)).isEqualTo("node-b leads");
     }
 
     @Test

@@ -50,14 +50,13 @@ class HttpPeerProbeTest {
         open.add(server);
         Thread.ofPlatform()
                 .daemon()
-                .start(
-                        () -> {
-                            try (Socket client = server.accept()) {
-                                behaviour.serve(client);
-                            } catch (Exception _) {
-                                // The peer is gone; the report says so.
-                            }
-                        });
+                .start(() -> {
+                    try (Socket client = server.accept()) {
+                        behaviour.serve(client);
+                    } catch (Exception _) {
+                        // The peer is gone; the report says so.
+                    }
+                });
         return member(name, "http://127.0.0.1:" + server.getLocalPort() + "/patroni");
     }
 
@@ -114,7 +113,8 @@ class HttpPeerProbeTest {
                                         "replayed_timestamp": null, "paused": false}, "timeline": 2,
                                         "dcs_last_seen": 1767323045, "tags": {"nofailover": true, "rank": 3, "zone": "n"},
                                         "database_system_identifier": "7450000000000000001",
-                                        "patroni": {"version": "3.0.2", "scope": "demo"}}"""));
+                                        "patroni": {"version": "3.0.2", "scope": "demo"}}\
+                                        """));
         PeerReport.Answered answered = (PeerReport.Answered) report;
         assertThat(answered.runsAsPrimary()).isFalse();
         assertThat(answered.position()).isEqualTo(new Lsn(67_108_864));

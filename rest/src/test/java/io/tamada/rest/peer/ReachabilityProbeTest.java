@@ -17,13 +17,12 @@ final class ReachabilityProbeTest {
     private static final int NOBODY = 1;
 
     private final ReachabilityProbe probe =
-            new ReachabilityProbe(
-                    host -> {
-                        if (host.equals("gone")) {
-                            throw new UnknownHostException(host);
-                        }
-                        return InetAddress.getLoopbackAddress();
-                    });
+            new ReachabilityProbe(host -> {
+                if (host.equals("gone")) {
+                    throw new UnknownHostException(host);
+                }
+                return InetAddress.getLoopbackAddress();
+            });
 
     private static NodeAddress at(String host, int apiPort) {
         return new NodeAddress(host, apiPort, NOBODY, NOBODY, NOBODY);

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster.backup;
 import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
@@ -22,6 +21,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// A cluster whose nodes name a repository in their files, from its first backup to a change of the
 /// secret and `tamada backup disable`.
@@ -94,11 +94,11 @@ class AutomaticSetupTest {
         assertThat(configFile).content().contains(PASSPHRASE);
 
         String store = cluster.etcd().value("/service/" + cluster.scope() + ".tamada-secrets");
-        String wrappedKey = ApiJson.parse(store).at("/wrapped_key/key").asText();
+        String wrappedKey = ApiJson.parse(store).at("/wrapped_key/key").asString("");
         String dataKey =
                 ApiJson.parse(Files.readString(state.resolve("secret-store-key")))
                         .path("data_key")
-                        .asText();
+                        .asString("");
         assertThat(List.of(cluster.etcd().prefix("/"), first.agent().output(), report(cluster)))
                 .allSatisfy(text -> assertThat(text).doesNotContain(PASSPHRASE, dataKey))
                 .last()
@@ -114,7 +114,8 @@ class AutomaticSetupTest {
                         .filter(it -> it.endsWith("owner-tokens"))
                         .findFirst()
                         .orElseThrow();
-        String clusterId = ApiJson.parse(cluster.etcd().value(tokens)).path("cluster_id").asText();
+        String clusterId =
+                ApiJson.parse(cluster.etcd().value(tokens)).path("cluster_id").asString("");
         cluster.etcd().delete(tokens);
         Await.until(
                 "the owner tokens in etcd",
@@ -134,7 +135,9 @@ class AutomaticSetupTest {
 
     private static String backupSection(TestNode node) {
         JsonNode section = node.rest("/config").json().at("/tamada/backup");
-        return section.path("automatic_setup").asText() + "," + section.path("repository").asText();
+        return section.path("automatic_setup").asString("")
+                + ","
+                + section.path("repository").asString("");
     }
 
     private static void awaitLog(TestNode node, String text) {

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.AgentProgram;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
@@ -25,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A cluster whose commands for backups a test runs as an operator would.
 public final class BackedUpCluster {
@@ -99,12 +99,11 @@ public final class BackedUpCluster {
     /// Makes the primary restore its proofs into this directory.
     public void useProofDirectory(Path directory) {
         TestNode node = primary();
-        node.editConfig(
-                text ->
-                        text.replace(
-                                "tamada: {secret_file",
-                                "tamada: {backup: {proof_directory: %s}, secret_file"
-                                        .formatted(directory)));
+        node.editConfig(text ->
+                text.replace(
+                        "tamada: {secret_file",
+                        "tamada: {backup: {proof_directory: %s}, secret_file"
+                                .formatted(directory)));
         node.agent().signal(TestSignal.HUP);
     }
 
@@ -226,7 +225,7 @@ public final class BackedUpCluster {
         String from =
                 awaitOverview("a window", it -> it.findValue("from") != null)
                         .findValue("from")
-                        .asText();
+                        .asString("");
         Await.until(
                 "the window",
                 TIMEOUT,

@@ -98,10 +98,8 @@ class BackupMonitoringTest {
                                     .body()
                                     .lines()
                                     .filter(line -> line.startsWith("tamada_backup_"))
-                                    .map(
-                                            line ->
-                                                    line.replaceAll(
-                                                            "^tamada_backup_|\\{.*}|\\.0$", ""))
+                                    .map(line ->
+                                            line.replaceAll("^tamada_backup_|\\{.*}|\\.0$", ""))
                                     .toList();
                     return series.containsAll(List.of(wanted))
                             ? new Await.Seen.Yes<>(series)

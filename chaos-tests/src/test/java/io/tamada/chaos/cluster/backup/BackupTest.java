@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -22,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Sets up, takes, schedules and removes backups on real clusters.
 @Tag("slow")
@@ -46,9 +46,9 @@ class BackupTest {
         JsonNode backup =
                 ApiJson.parse(backups.succeed("backup", "create", "--note", NOTE, "-f", "json"));
 
-        assertThat(backup.path("note").asText()).isEqualTo(NOTE);
-        assertThat(backup.path("type").asText()).isEqualTo("diff");
-        assertThat(backup.path("timeline").asInt()).isEqualTo(2);
+        assertThat(backup.path("note").asString("")).isEqualTo(NOTE);
+        assertThat(backup.path("type").asString("")).isEqualTo("diff");
+        assertThat(backup.path("timeline").asInt(0)).isEqualTo(2);
         assertThat(backups.succeed("backup", "status"))
                 .contains(
                         "s3://backups/tamada (encrypted)", "Restorable:  from", "Gaps:        none")
@@ -100,7 +100,7 @@ class BackupTest {
                 .contains(kept)
                 .doesNotContain(expiring)
                 .noneMatch(it -> it.startsWith(kept + "_"));
-        assertThat(overview.path("recoverable").asBoolean()).isTrue();
+        assertThat(overview.path("recoverable").asBoolean(false)).isTrue();
         assertThat(overview.path("gaps")).isEmpty();
         assertThat(backups.succeed("backup", "delete", kept, "--yes", "--dry-run"))
                 .contains("dry run");
@@ -206,17 +206,17 @@ class BackupTest {
         assertThat(command.exitWithin(BackedUpCluster.TIMEOUT)).as(command.output()).isZero();
         JsonNode overview = backups.awaitOverview("a listing", _ -> true);
         assertThat(overview.path("backups")).hasSize(2);
-        assertThat(overview.path("backups").path(1).path("timeline").asInt()).isEqualTo(2);
+        assertThat(overview.path("backups").path(1).path("timeline").asInt(0)).isEqualTo(2);
         assertThat(overview.path("gaps")).isEmpty();
         backups.succeed("edit-config", "--force", "-s", "tamada.backup.schedule='* * * * *'");
         backups.awaitOverview(
                 "a scheduled backup",
-                it -> it.path("backups").path(2).path("type").asText().equals("diff"));
+                it -> it.path("backups").path(2).path("type").asString("").equals("diff"));
     }
 
     private static List<String> labels(BackedUpCluster backups) {
         return backups.awaitOverview("a listing", _ -> true)
                 .path("backups")
-                .findValuesAsText("label");
+                .findValuesAsString("label");
     }
 }

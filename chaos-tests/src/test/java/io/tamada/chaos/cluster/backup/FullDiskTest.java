@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Backups and proofs on file systems that are really full. Only root can mount them.
 @Tag("slow")

@@ -153,8 +153,8 @@ class HangingRepositoryTest {
         backups.awaitOverview(
                 "the first repository to reach the restored timeline",
                 it ->
-                        it.path("recoverable").asBoolean()
-                                && it.path("window").findValuesAsText("timeline").contains("3"));
+                        it.path("recoverable").asBoolean(false)
+                                && it.path("window").findValuesAsString("timeline").contains("3"));
     }
 
     private void startWithSecondInS3() throws SQLException {

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster.backup;
 import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.cluster.Sql;
@@ -24,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
 
 /// Applies events to a synchronous cluster of two nodes, and records them in a [CommitHistory].
 final class HistoryRun {
@@ -190,7 +190,7 @@ final class HistoryRun {
         var _ = awaitWindow();
         QueuedWal queued = QueuedWal.block(leader, backups.files(), this::insert);
         JsonNode overview = backups.awaitOverview("a listing", _ -> true);
-        assertThat(overview.path("recoverable").asBoolean()).as("%s", overview).isTrue();
+        assertThat(overview.path("recoverable").asBoolean(false)).as("%s", overview).isTrue();
         leader.signalAll(TestSignal.STOP);
         Files.delete(queued.pipe());
         var _ = cluster.awaitPrimaryOtherThan(leader, TIMEOUT);
@@ -253,6 +253,6 @@ final class HistoryRun {
     private void awaitRetention(long seconds) {
         var _ =
                 backups.awaitOverview(
-                        "the retention", it -> it.path("retention_seconds").asLong() == seconds);
+                        "the retention", it -> it.path("retention_seconds").asLong(0) == seconds);
     }
 }

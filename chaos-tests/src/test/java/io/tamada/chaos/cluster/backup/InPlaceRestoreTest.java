@@ -276,7 +276,7 @@ class InPlaceRestoreTest {
                                                 .rest("/patroni")
                                                 .json()
                                                 .path("timeline")
-                                                .asText()));
+                                                .asString("")));
         var _ = insert("without-the-leader");
         leader.start();
         assertComplete();
@@ -391,7 +391,7 @@ class InPlaceRestoreTest {
                         .path("backups")
                         .path(1)
                         .path("label")
-                        .asText();
+                        .asString("");
         backups.succeed(restoreCommand(label));
         expect(target);
         assertComplete();

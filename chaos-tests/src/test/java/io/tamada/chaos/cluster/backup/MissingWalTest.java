@@ -137,7 +137,7 @@ class MissingWalTest {
                         absent.rest("/patroni")
                                 .json()
                                 .at("/tamada/rejoin/reason")
-                                .asText()
+                                .asString("")
                                 .contains(text),
                 () -> absent.agent().tail(10));
         assertThat(backups.run("doctor").output()).contains(REMOVED, text);

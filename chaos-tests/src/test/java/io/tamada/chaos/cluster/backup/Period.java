@@ -1,12 +1,12 @@
 package io.tamada.chaos.cluster.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A range of time that includes both of its ends.
 record Period(Instant from, Instant to) {
@@ -15,11 +15,10 @@ record Period(Instant from, Instant to) {
     static List<Period> window(JsonNode overview) {
         return overview.path("window")
                 .valueStream()
-                .map(
-                        it ->
-                                new Period(
-                                        Instant.parse(it.path("from").asText()),
-                                        Instant.parse(it.path("to").asText())))
+                .map(it ->
+                        new Period(
+                                Instant.parse(it.path("from").asString("")),
+                                Instant.parse(it.path("to").asString(""))))
                 .toList();
     }
 

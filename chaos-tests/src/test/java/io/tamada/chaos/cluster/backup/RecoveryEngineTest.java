@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -25,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Restores clusters whose settings, objects and backups differ from the ordinary.
 @Tag("slow")
@@ -142,10 +142,8 @@ class RecoveryEngineTest {
 
         assertThat(backups.run("restore", "--to-dir", rescue.toString(), "--at", during))
                 .satisfies(it -> assertThat(it.code()).isEqualTo(1))
-                .satisfies(
-                        it ->
-                                assertThat(it.output())
-                                        .contains("DROP DATABASE shop was in progress"));
+                .satisfies(it ->
+                        assertThat(it.output()).contains("DROP DATABASE shop was in progress"));
         assertThat(
                         backups.succeed(
                                 "restore",
@@ -286,13 +284,12 @@ class RecoveryEngineTest {
                 value("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
         run(List.of("sh", "-c", "kill -STOP " + checkpointer));
         var drop =
-                new FutureTask<>(
-                        () -> {
-                            try (Connection session = Sql.connectWithoutTimeout(port);
-                                    Statement statement = session.createStatement()) {
-                                return statement.execute("DROP DATABASE shop");
-                            }
-                        });
+                new FutureTask<>(() -> {
+                    try (Connection session = Sql.connectWithoutTimeout(port);
+                            Statement statement = session.createStatement()) {
+                        return statement.execute("DROP DATABASE shop");
+                    }
+                });
         Thread.ofPlatform().start(drop);
         String isInvalid = "SELECT datconnlimit FROM pg_database WHERE datname = 'shop'";
         Await.until(
@@ -312,13 +309,13 @@ class RecoveryEngineTest {
         JsonNode newest = all.path(all.size() - 1);
         String isLater =
                 "SELECT clock_timestamp() > '%s'::timestamptz + '1 s'"
-                        .formatted(newest.path("finished_at").asText());
+                        .formatted(newest.path("finished_at").asString(""));
         Await.until(
                 "the end of the backup",
                 BackedUpCluster.TIMEOUT,
                 () -> Sql.peek(backups.primary().postgresPort(), isLater).equals("t"),
                 () -> isLater);
-        return newest.path("label").asText();
+        return newest.path("label").asString("");
     }
 
     /// Commits a word, and returns a time after that commit.

@@ -142,11 +142,10 @@ class RepositoryCloneTest {
     private void addStandby(String name, String basebackupOptions) {
         standby = cluster.addNode(name);
         backups.addSecretFile(standby);
-        standby.editConfig(
-                text ->
-                        text.replace(
-                                "  data_dir:",
-                                "  basebackup: [%s]\n  data_dir:".formatted(basebackupOptions)));
+        standby.editConfig(text ->
+                text.replace(
+                        "  data_dir:",
+                        "  basebackup: [%s]\n  data_dir:".formatted(basebackupOptions)));
         logOffset = 0;
         standby.start();
     }

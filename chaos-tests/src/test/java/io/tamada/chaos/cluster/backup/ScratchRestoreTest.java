@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Restores into a temporary server on real clusters, for `restore --to-dir` and for a proof.
 @Tag("slow")
@@ -49,12 +49,12 @@ class ScratchRestoreTest {
         sql(node, "CREATE TABLE orders TABLESPACE early AS SELECT '" + PRIVATE_VALUE + "' AS card");
         sql(node, "ALTER SYSTEM SET external_pid_file = '" + node.directory() + "/external.pid'");
         backups.withoutSchedules().withDirectory();
-        String label = overview(backups).path("backups").path(0).path("label").asText();
+        String label = overview(backups).path("backups").path(0).path("label").asString("");
         createOrigins(node, "after_backup");
         sql(node, "INSERT INTO orders VALUES ('second')");
         String lsn = value(node, "SELECT pg_current_wal_insert_lsn()");
         String segment = value(node, "SELECT pg_walfile_name(pg_switch_wal())");
-        String from = overview(backups).path("window").path(0).path("from").asText();
+        String from = overview(backups).path("window").path(0).path("from").asString("");
         String isLater = "SELECT clock_timestamp() > '%s'::timestamptz".formatted(from);
         Await.until(
                 "the start of the window",
@@ -123,8 +123,8 @@ class ScratchRestoreTest {
         assertThat(backups.succeed("backup", "verify"))
                 .contains(label, "pg_amcheck", "All 2 queries have passed");
         JsonNode proof = overview(backups).path("proof");
-        assertThat(proof.path("succeeded").asBoolean()).isTrue();
-        assertThat(proof.path("bytes").asLong()).isGreaterThan(10_000_000);
+        assertThat(proof.path("succeeded").asBoolean(false)).isTrue();
+        assertThat(proof.path("bytes").asLong(0)).isGreaterThan(10_000_000);
         backups.awaitEvent("proof_succeeded");
 
         setQueries(backups, "SELECT card::int FROM cards");
@@ -159,8 +159,8 @@ class ScratchRestoreTest {
         TestNode standby = backups.cluster().others(primary).getFirst();
         backups.succeed("edit-config", "--force", "-s", "tamada.backup.proof_interval=7d");
         JsonNode first = backups.awaitOverview("a proof", it -> it.has("proof")).path("proof");
-        assertThat(first.path("succeeded").asBoolean()).as(first.toString()).isTrue();
-        assertThat(first.path("member").asText()).isEqualTo(standby.name());
+        assertThat(first.path("succeeded").asBoolean(false)).as(first.toString()).isTrue();
+        assertThat(first.path("member").asString("")).isEqualTo(standby.name());
         backups.awaitEvent("proof_succeeded");
 
         setQueries(backups, "SELECT pg_sleep(5)", "SELECT 1 = 2");
@@ -206,8 +206,8 @@ class ScratchRestoreTest {
         JsonNode after =
                 backups.awaitOverview("a second proof", it -> !it.path("proof").equals(before))
                         .path("proof");
-        assertThat(after.path("succeeded").asBoolean()).as(after.toString()).isTrue();
-        assertThat(after.path("member").asText()).isEqualTo(second.name());
+        assertThat(after.path("succeeded").asBoolean(false)).as(after.toString()).isTrue();
+        assertThat(after.path("member").asString("")).isEqualTo(second.name());
     }
 
     @Test
@@ -341,7 +341,7 @@ class ScratchRestoreTest {
         assertThat(outcome.output()).contains(cause);
         JsonNode proof = backups.primary().rest("/v1/backups").json().path("proof");
         assertThat(proof.path("succeeded").asBoolean(true)).isFalse();
-        assertThat(proof.path("message").asText()).contains(cause);
+        assertThat(proof.path("message").asString("")).contains(cause);
         backups.cluster().nodes().forEach(node -> assertNothingIsLeft(proofDirectory(node)));
     }
 

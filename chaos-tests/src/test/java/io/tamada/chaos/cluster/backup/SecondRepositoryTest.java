@@ -81,10 +81,10 @@ class SecondRepositoryTest {
         backups.awaitOverview(
                 "the first repository to recover",
                 it ->
-                        it.path("recoverable").asBoolean()
+                        it.path("recoverable").asBoolean(false)
                                 && it.has("archiver")
                                 && !it.path("archiver").has("problem")
-                                && it.at("/archiver/pending_segments").asInt() == 0);
+                                && it.at("/archiver/pending_segments").asInt(0) == 0);
         backups.succeed(
                 "config", "edit", "--force", "-s", "tamada.backup.max_unarchived_wal=100MB");
         Files.setPosixFilePermissions(second, Set.of());

@@ -3,7 +3,6 @@ package io.tamada.chaos.cluster.backup;
 import static io.tamada.chaos.cluster.backup.BackedUpCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// Backups that read from a standby, their fallback to the primary, and block-level backups.
 @Tag("slow")
@@ -82,7 +82,7 @@ class StandbyBackupTest {
         Files.setPosixFilePermissions(table, Set.of());
         backups.withDirectory();
         Files.setPosixFilePermissions(table, PosixFilePermissions.fromString("rw-------"));
-        assertThat(lastBackup(backups).path("standby").asText()).isEqualTo(standby.name());
+        assertThat(lastBackup(backups).path("standby").asString("")).isEqualTo(standby.name());
         assertRestoresPresent(backups);
 
         assertThat(
@@ -183,14 +183,14 @@ class StandbyBackupTest {
                 version.compareTo("pgBackRest 2.53") >= 0,
                 "pgBackRest 2.53 or later is not installed");
         BackedUpCluster backups = start().withDirectory();
-        long full = lastBackup(backups).path("stored_bytes").asLong();
+        long full = lastBackup(backups).path("stored_bytes").asLong(0);
 
         Sql.execute(
                 backups.primary().postgresPort(), "UPDATE items SET payload = 'new' WHERE id = 7");
         assertThat(backups.succeed("backup", "create")).contains("read from the standby");
 
         // The changed table makes up more than half of the full backup.
-        assertThat(lastBackup(backups).path("stored_bytes").asLong()).isBetween(1L, full / 20);
+        assertThat(lastBackup(backups).path("stored_bytes").asLong(0)).isBetween(1L, full / 20);
         assertRestoresPresent(backups);
     }
 }

@@ -2,7 +2,6 @@ package io.tamada.chaos.cluster.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.chaos.Thorough;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
@@ -25,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
 
 /// The WAL archive across changes of leader, and while the repository is down or hangs.
 @Tag("slow")
@@ -95,7 +95,7 @@ class WalArchiveTest {
         awaitEvents(first, "archive_recovered", 2);
         awaitEvents(first, "backup_completed", 2);
         JsonNode overview = overview(first);
-        assertThat(overview.path("recoverable").asBoolean()).as("%s", overview).isTrue();
+        assertThat(overview.path("recoverable").asBoolean(false)).as("%s", overview).isTrue();
         assertThat(overview.path("gaps")).isNotEmpty();
         assertThat(archived()).contains("00000003.history").doesNotContain(discarded);
         assertThat(events(first, "archive_gap")).isOne();
@@ -198,7 +198,7 @@ class WalArchiveTest {
             segments.addAll(writeSegments(node, 2));
             awaitProblem(node, "has not archived a file");
             awaitEvents(node, "archive_failing", 2);
-            assertThat(archiver(node).path("pending_segments").asInt()).isGreaterThanOrEqualTo(2);
+            assertThat(archiver(node).path("pending_segments").asInt(0)).isGreaterThanOrEqualTo(2);
         } finally {
             backedUp.s3().process().signal(TestSignal.CONT);
         }
@@ -239,14 +239,14 @@ class WalArchiveTest {
     private void assertComplete(TestNode leader, List<String> files) throws IOException {
         assertThat(archived()).containsAll(files).contains("00000002.history");
         JsonNode overview = overview(leader);
-        assertThat(overview.path("recoverable").asBoolean()).as("%s", overview).isTrue();
+        assertThat(overview.path("recoverable").asBoolean(false)).as("%s", overview).isTrue();
         assertThat(overview.path("gaps")).isEmpty();
         assertThat(overview.path("backups")).hasSize(1);
         assertThat(events(leader, "archive_gap")).isZero();
         Await.until(
                 "the leader to release the archived WAL",
                 TIMEOUT,
-                () -> archiver(leader).path("archived_lsn").asText().equals(slot(leader)),
+                () -> archiver(leader).path("archived_lsn").asString("").equals(slot(leader)),
                 () -> archiver(leader) + ", with the slot at " + slot(leader));
     }
 
@@ -278,7 +278,7 @@ class WalArchiveTest {
         Await.until(
                 "the leader to report its backlog",
                 TIMEOUT,
-                () -> archiver(primary).path("pending_segments").asInt() >= 5,
+                () -> archiver(primary).path("pending_segments").asInt(0) >= 5,
                 () -> archiver(primary).toString());
     }
 
@@ -333,7 +333,7 @@ class WalArchiveTest {
         Await.until(
                 "the problem " + text,
                 TIMEOUT,
-                () -> archiver(leader).path("problem").asText().contains(text),
+                () -> archiver(leader).path("problem").asString("").contains(text),
                 () -> archiver(leader).toString());
     }
 
@@ -346,7 +346,7 @@ class WalArchiveTest {
     }
 
     private static long events(TestNode node, String kind) {
-        return node.rest("/events?after=0").json().findValuesAsText("kind").stream()
+        return node.rest("/events?after=0").json().findValuesAsString("kind").stream()
                 .filter(kind::equalsIgnoreCase)
                 .count();
     }

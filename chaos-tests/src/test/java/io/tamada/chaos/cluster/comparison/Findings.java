@@ -21,19 +21,16 @@ final class Findings {
 
     /// @param operator of the second side.
     void compare(String operator, Map<String, Seen> patroni, Map<String, Seen> tamada) {
-        patroni.forEach(
-                (step, theirs) -> {
-                    expected.stream()
-                            .filter(each -> each.concerns(operator, step))
-                            .forEach(possible::add);
-                    Seen ours = tamada.get(step);
-                    if (ours == null) {
-                        throw new IllegalStateException("not run on the other side: " + step);
-                    }
-                    for (String line : theirs.differences(ours)) {
-                        judge(operator, step, line);
-                    }
-                });
+        patroni.forEach((step, theirs) -> {
+            expected.stream().filter(each -> each.concerns(operator, step)).forEach(possible::add);
+            Seen ours = tamada.get(step);
+            if (ours == null) {
+                throw new IllegalStateException("not run on the other side: " + step);
+            }
+            for (String line : theirs.differences(ours)) {
+                judge(operator, step, line);
+            }
+        });
     }
 
     private void judge(String operator, String step, String line) {

@@ -84,11 +84,10 @@ class PatroniComparisonTest {
             List<Future<?>> running = new ArrayList<>();
             for (Side side : sides) {
                 running.add(
-                        each.submit(
-                                () -> {
-                                    side.begin();
-                                    side.run(script);
-                                }));
+                        each.submit(() -> {
+                            side.begin();
+                            side.run(script);
+                        }));
             }
             for (Future<?> one : running) {
                 one.get();
@@ -99,26 +98,23 @@ class PatroniComparisonTest {
     private static Map<String, Seen> commands(Side side) {
         Map<String, Seen> some = new LinkedHashMap<>();
         side.seen()
-                .forEach(
-                        (step, seen) -> {
-                            if (seen.type().isEmpty()) {
-                                some.put(step, seen);
-                            }
-                        });
+                .forEach((step, seen) -> {
+                    if (seen.type().isEmpty()) {
+                        some.put(step, seen);
+                    }
+                });
         return some;
     }
 
     private static void write(String name, Side side) throws IOException {
         StringBuilder text = new StringBuilder();
         side.seen()
-                .forEach(
-                        (step, seen) -> {
-                            text.append(step).append('\n');
-                            text.append("  ").append(seen.status()).append(' ');
-                            text.append(seen.type()).append('\n');
-                            seen.lines()
-                                    .forEach(line -> text.append("  | ").append(line).append('\n'));
-                        });
+                .forEach((step, seen) -> {
+                    text.append(step).append('\n');
+                    text.append("  ").append(seen.status()).append(' ');
+                    text.append(seen.type()).append('\n');
+                    seen.lines().forEach(line -> text.append("  | ").append(line).append('\n'));
+                });
         Files.writeString(REPORTS.resolve(name + ".txt"), text);
         Files.writeString(REPORTS.resolve(name + "-times.txt"), side.times());
     }

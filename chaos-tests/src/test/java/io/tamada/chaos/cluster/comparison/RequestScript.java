@@ -308,10 +308,8 @@ final class RequestScript {
         script.chapter("synchronous_mode " + mode)
                 .query("node1", "PATCH", "/config", "{\"synchronous_mode\":" + mode + "}")
                 .then(side -> side.answers("node2", path, 200))
-                .then(
-                        side ->
-                                side.shows(
-                                        "node1", "/patroni", "\"sync_state\": *\"(sync|quorum)\""));
+                .then(side ->
+                        side.shows("node1", "/patroni", "\"sync_state\": *\"(sync|quorum)\""));
         for (String node : NODES) {
             HEALTH.stream()
                     .filter(target -> !target.contains("?"))

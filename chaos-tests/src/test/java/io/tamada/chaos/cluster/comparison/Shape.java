@@ -1,19 +1,17 @@
 package io.tamada.chaos.cluster.comparison;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tamada.platform.json.Json;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// What a script that reads a JSON document relies on: which paths there are, the kind of each
 /// value, and the words among them.
 final class Shape {
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /// Fields whose value is a word that a program compares.
     private static final Set<String> WORDS =
@@ -43,9 +41,9 @@ final class Shape {
     static @Nullable SortedSet<String> of(String text, boolean exact) {
         try {
             SortedSet<String> lines = new TreeSet<>();
-            walk(JSON.readTree(text), "", "", exact, lines);
+            walk(Json.MAPPER.readTree(text), "", "", exact, lines);
             return lines;
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             return null;
         }
     }

@@ -1,9 +1,5 @@
 package io.tamada.chaos.cluster.comparison;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Processes;
 import io.tamada.chaos.cluster.Rest;
@@ -11,6 +7,7 @@ import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.TestSignal;
+import io.tamada.platform.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +19,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// One cluster of two nodes with the program of its operator, and what it has answered.
 final class Side {
@@ -31,7 +31,6 @@ final class Side {
 
     private static final Duration BACK = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TestCluster cluster;
     private final OperatorProgram operator;
@@ -167,18 +166,20 @@ final class Side {
         if (!store.getOrDefault("leader", "").equals(primary)) {
             return "leader " + store.get("leader");
         }
-        int timeline = json(store.get("members/" + primary)).path("timeline").asInt();
+        int timeline = json(store.get("members/" + primary)).path("timeline").asInt(0);
         for (TestNode node : cluster.nodes()) {
             JsonNode member = json(store.get("members/" + node.name()));
             boolean leads = node.name().equals(primary);
-            boolean tells = !member.path("version").asText().startsWith("3.0");
-            if (!member.path("state").asText().equals("running")
-                    || member.path("timeline").asInt() != timeline
+            boolean tells = !member.path("version").asString("").startsWith("3.0");
+            if (!member.path("state").asString("").equals("running")
+                    || member.path("timeline").asInt(0) != timeline
                     || member.has("checkpoint_after_promote")
                     || (member.has("pending_restart") && !pending)
                     || (!leads
                             && tells
-                            && !member.path("replication_state").asText().equals("streaming"))) {
+                            && !member.path("replication_state")
+                                    .asString("")
+                                    .equals("streaming"))) {
                 return node + ": " + member;
             }
         }
@@ -189,7 +190,7 @@ final class Side {
             }
         }
         JsonNode shown = cluster.node(primary).rest("/patroni").json().path("replication");
-        boolean copying = shown.findValuesAsText("state").contains("backup");
+        boolean copying = shown.findValuesAsString("state").contains("backup");
         if (shown.size() != cluster.nodes().size() - 1 || copying) {
             return primary + " shows " + shown;
         }
@@ -205,7 +206,7 @@ final class Side {
     private static String whyStale(TestNode node, int timeline) {
         JsonNode members = node.rest("/cluster").json().path("members");
         for (JsonNode member : members) {
-            if (member.path("timeline").asInt() != timeline) {
+            if (member.path("timeline").asInt(0) != timeline) {
                 return node + " shows " + members;
             }
         }
@@ -388,8 +389,8 @@ final class Side {
 
     private static JsonNode json(@Nullable String text) {
         try {
-            return text == null ? MissingNode.getInstance() : JSON.readTree(text);
-        } catch (JsonProcessingException e) {
+            return text == null ? MissingNode.getInstance() : Json.MAPPER.readTree(text);
+        } catch (JacksonException e) {
             return MissingNode.getInstance();
         }
     }

@@ -17,12 +17,11 @@ record CommitRecord(String key, long sent, long acknowledged) {
     static List<CommitRecord> parse(String output) {
         return LINE.matcher(output)
                 .results()
-                .map(
-                        it ->
-                                new CommitRecord(
-                                        it.group(1),
-                                        Long.parseLong(it.group(2)),
-                                        Long.parseLong(it.group(3))))
+                .map(it ->
+                        new CommitRecord(
+                                it.group(1),
+                                Long.parseLong(it.group(2)),
+                                Long.parseLong(it.group(3))))
                 .toList();
     }
 
@@ -32,16 +31,15 @@ record CommitRecord(String key, long sent, long acknowledged) {
         Map<String, CommitRecord> periods = new LinkedHashMap<>();
         probes.stream()
                 .sorted(Comparator.comparingLong(CommitRecord::acknowledged))
-                .forEach(
-                        it ->
-                                periods.merge(
-                                        it.key,
-                                        it,
-                                        (first, last) ->
-                                                new CommitRecord(
-                                                        it.key,
-                                                        Math.max(first.sent, last.sent),
-                                                        first.acknowledged)));
+                .forEach(it ->
+                        periods.merge(
+                                it.key,
+                                it,
+                                (first, last) ->
+                                        new CommitRecord(
+                                                it.key,
+                                                Math.max(first.sent, last.sent),
+                                                first.acknowledged)));
         // Each entry now has the first acknowledgment and the last request.
         List<CommitRecord> ordered = List.copyOf(periods.values());
         List<String> found = new ArrayList<>();

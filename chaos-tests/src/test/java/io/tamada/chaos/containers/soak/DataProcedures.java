@@ -88,9 +88,9 @@ final class DataProcedures {
 
     private List<String> idsOfSucceeded(String kind) {
         return operator.operations().stream()
-                .filter(it -> it.path("kind").asText().matches(kind))
-                .filter(it -> it.path("state").asText().equals("succeeded"))
-                .map(it -> it.path("id").asText())
+                .filter(it -> it.path("kind").asString("").matches(kind))
+                .filter(it -> it.path("state").asString("").equals("succeeded"))
+                .map(it -> it.path("id").asString(""))
                 .toList();
     }
 
@@ -162,7 +162,7 @@ final class DataProcedures {
                         () -> {
                             List<String> states =
                                     SoakOperator.json(operator.anyNode(), status)
-                                            .findValuesAsText("state");
+                                            .findValuesAsString("state");
                             String found = states.isEmpty() ? "" : states.getLast();
                             return found.matches("|in_step|finished|failed|cancelled")
                                     ? new Await.Seen.Yes<>(found)

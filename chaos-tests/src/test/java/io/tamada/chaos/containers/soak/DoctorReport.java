@@ -29,10 +29,8 @@ record DoctorReport(String output, boolean isAlone) {
     /// Returns the failures, and the warnings that an operator can resolve.
     List<String> problems() {
         return output.lines()
-                .filter(
-                        it ->
-                                it.matches("(WARN|FAIL) .*")
-                                        && !NEEDS_NO_ACTION.matcher(it).matches())
+                .filter(it ->
+                        it.matches("(WARN|FAIL) .*") && !NEEDS_NO_ACTION.matcher(it).matches())
                 .filter(it -> !(isAlone && it.matches("WARN +(votes|successor): .*")))
                 .toList();
     }

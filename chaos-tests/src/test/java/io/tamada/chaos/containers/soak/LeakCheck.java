@@ -93,6 +93,7 @@ final class LeakCheck {
         return peaks;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> counts(SoakMachine node) {
         String script = LIMITS.stream().map(LeakLimit::command).collect(Collectors.joining("\n"));
         // Without the privilege, root cannot list the descriptors of another user's process.
@@ -124,6 +125,7 @@ final class LeakCheck {
                 .toList();
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> keys() {
         SoakMachine node = lab.nodes.getFirst();
         SoakMachine.ShellResult listed =
@@ -144,12 +146,11 @@ final class LeakCheck {
         }
         keys.stream()
                 .collect(Collectors.groupingBy(it -> it.substring(0, it.lastIndexOf('/') + 1)))
-                .forEach(
-                        (prefix, below) -> {
-                            if (below.size() > MOST_KEYS.getOrDefault(prefix, MOST_OTHER_KEYS)) {
-                                leaks.add("etcd has %d keys in %s".formatted(below.size(), prefix));
-                            }
-                        });
+                .forEach((prefix, below) -> {
+                    if (below.size() > MOST_KEYS.getOrDefault(prefix, MOST_OTHER_KEYS)) {
+                        leaks.add("etcd has %d keys in %s".formatted(below.size(), prefix));
+                    }
+                });
         return leaks;
     }
 }

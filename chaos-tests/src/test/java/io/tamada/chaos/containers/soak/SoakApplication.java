@@ -123,13 +123,10 @@ final class SoakApplication {
     List<String> expectedRows(long before) {
         return commits().stream()
                 .filter(it -> it.acknowledged() < before)
-                .filter(
-                        it ->
-                                rolledBack.stream()
-                                        .noneMatch(
-                                                gap ->
-                                                        it.acknowledged() > gap.from
-                                                                && it.sent() < gap.until))
+                .filter(it ->
+                        rolledBack.stream()
+                                .noneMatch(gap ->
+                                        it.acknowledged() > gap.from && it.sent() < gap.until))
                 .map(CommitRecord::key)
                 .toList();
     }

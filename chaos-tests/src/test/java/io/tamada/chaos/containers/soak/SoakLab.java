@@ -56,7 +56,8 @@ final class SoakLab implements AutoCloseable {
                 set -e; chown postgres: /mnt/backup; systemctl disable --now etcd haproxy pgbouncer
                 cd /etc/postgresql/*/main; echo 'host all all all scram-sha-256' >>pg_hba.conf
                 printf "listen_addresses = '*'\\nwal_level = logical\\n" >>postgresql.conf
-                systemctl restart postgresql""");
+                systemctl restart postgresql\
+                """);
     }
 
     /// Boots a machine with the package. It has never had its name or its address before.

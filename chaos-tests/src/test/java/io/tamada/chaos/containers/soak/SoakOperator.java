@@ -2,12 +2,10 @@ package io.tamada.chaos.containers.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.Launched;
 import io.tamada.chaos.containers.soak.SoakMachine.ShellResult;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.runtime.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +15,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// Runs commands. A command must succeed unless a machine has failed meanwhile. In that case, the
 /// operator waits for the cluster, follows the advice of `tamada doctor`, and repeats the command.
@@ -28,7 +28,6 @@ final class SoakOperator {
     private static final Duration OPERATION_TIMEOUT = Duration.ofMinutes(8);
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(6);
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(3);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final SoakLab lab;
     private final SoakFaults faults;
@@ -124,12 +123,11 @@ final class SoakOperator {
                 continue;
             }
             assertThat(deadline.hasPassed())
-                    .as(
-                            () ->
-                                    "the cluster has not recovered:\n%s\n%s"
-                                            .formatted(
-                                                    report.output(),
-                                                    node.look("tamada list; tamada why").output()))
+                    .as(() ->
+                            "the cluster has not recovered:\n%s\n%s"
+                                    .formatted(
+                                            report.output(),
+                                            node.look("tamada list; tamada why").output()))
                     .isFalse();
             if (patience.hasPassed()) {
                 for (String advice : report.advice()) {
@@ -151,7 +149,7 @@ final class SoakOperator {
     }
 
     private boolean hasAllMembers(SoakMachine node) {
-        List<String> states = json(node, "tamada list").findValuesAsText("State");
+        List<String> states = json(node, "tamada list").findValuesAsString("State");
         return states.stream().filter("streaming"::equals).count() >= lab.nodes.size() - 1
                 && states.contains("running");
     }
@@ -177,10 +175,10 @@ final class SoakOperator {
 
     private List<String> activeOperations() {
         return operations().stream()
-                .filter(it -> it.path("state").asText().matches("running|cancelling|undoing"))
+                .filter(it -> it.path("state").asString("").matches("running|cancelling|undoing"))
                 // An import waits for the operator, whose procedure checks its end.
-                .filter(it -> !it.path("kind").asText().equals("import-database"))
-                .map(it -> it.path("id").asText())
+                .filter(it -> !it.path("kind").asString("").equals("import-database"))
+                .map(it -> it.path("id").asString(""))
                 .toList();
     }
 
@@ -202,9 +200,9 @@ final class SoakOperator {
     /// Returns the output of a command, or an empty object if it has failed.
     static JsonNode json(SoakMachine node, String command) {
         try {
-            return JSON.readTree(node.look(command + " --format json 2>/dev/null").output());
-        } catch (JsonProcessingException _) {
-            return JSON.createObjectNode();
+            return Json.MAPPER.readTree(node.look(command + " --format json 2>/dev/null").output());
+        } catch (JacksonException _) {
+            return Json.MAPPER.createObjectNode();
         }
     }
 }

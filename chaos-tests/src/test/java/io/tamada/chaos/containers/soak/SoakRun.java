@@ -2,7 +2,6 @@ package io.tamada.chaos.containers.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.runtime.Deadline;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
 
 /// Chooses the steps of a run from its seed, and checks the cluster after each of them.
 final class SoakRun {
@@ -108,8 +108,8 @@ final class SoakRun {
     /// An operation may fail only in a step in which a machine has failed.
     private void checkOperations(boolean hadFault) {
         for (JsonNode operation : operator.operations()) {
-            if (operation.path("state").asText().equals("failed")
-                    && failedOperations.add(operation.path("id").asText())) {
+            if (operation.path("state").asString("").equals("failed")
+                    && failedOperations.add(operation.path("id").asString(""))) {
                 lab.log.announce(
                         "  %s has failed: %s"
                                 .formatted(operation.path("kind"), operation.path("result")));

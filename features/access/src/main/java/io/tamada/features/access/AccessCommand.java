@@ -101,14 +101,13 @@ public final class AccessCommand extends DcsCommand {
         }
         List<List<String>> rows =
                 tokens.stream()
-                        .map(
-                                it ->
-                                        List.of(
-                                                it.name(),
-                                                it.role(),
-                                                expiry(it),
-                                                AuditCommand.localTime(it.createdAt()),
-                                                it.createdBy()))
+                        .map(it ->
+                                List.of(
+                                        it.name(),
+                                        it.role(),
+                                        expiry(it),
+                                        AuditCommand.localTime(it.createdAt()),
+                                        it.createdBy()))
                         .toList();
         return new TextTable(
                         "",

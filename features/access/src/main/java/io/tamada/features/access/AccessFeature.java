@@ -36,6 +36,7 @@ final class AccessFeature implements Feature, AccessAuthority {
     private static final Logger LOG = LoggerFactory.getLogger(AccessFeature.class);
 
     private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(5);
+
     /// A read of the status waits this long for etcd, and only until the first cycle has read it.
     private static final Duration FIRST_READ_TIMEOUT = Duration.ofMillis(500);
 

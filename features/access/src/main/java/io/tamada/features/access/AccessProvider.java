@@ -1,6 +1,5 @@
 package io.tamada.features.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.core.cluster.ClusterConfig;
@@ -16,6 +15,7 @@ import io.tamada.platform.settings.SettingType;
 import io.tamada.rest.api.Problem;
 import java.time.Duration;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// Declares the feature `access`.
 public final class AccessProvider implements FeatureProvider {

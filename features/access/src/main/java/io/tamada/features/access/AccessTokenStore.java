@@ -1,7 +1,5 @@
 package io.tamada.features.access;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.ClusterKeys;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
@@ -28,6 +26,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Keeps one key in etcd for each access token. A token has 256 random bits, so its SHA-256 hash
 /// cannot be reversed by guessing.
@@ -78,12 +78,11 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
                 stored.stream()
                         .filter(it -> it.key().equals(key(REVOCATIONS)))
                         .flatMap(it -> ApiJson.parse(it.value().text()).valueStream())
-                        .map(
-                                it ->
-                                        new Revocation(
-                                                it.path("name").asText(),
-                                                it.path("sha256").asText(),
-                                                it.path("revoked_at").asText()))
+                        .map(it ->
+                                new Revocation(
+                                        it.path("name").asString(""),
+                                        it.path("sha256").asString(""),
+                                        it.path("revoked_at").asString("")))
                         .toList());
     }
 
@@ -179,14 +178,14 @@ record AccessTokenStore(EtcdKv kv, ClusterKeys keys, Duration timeout) {
             return new StoredToken(
                     new TokenDocument(
                             stored.key().text().substring(keys.accessTokens.text().length()),
-                            json.path("role").asText(),
-                            Instant.parse(json.path("created_at").asText()),
-                            json.path("created_by").asText(),
+                            json.path("role").asString(""),
+                            Instant.parse(json.path("created_at").asString("")),
+                            json.path("created_by").asString(""),
                             json.has("expires_at")
-                                    ? Instant.parse(json.path("expires_at").asText())
+                                    ? Instant.parse(json.path("expires_at").asString(""))
                                     : null,
                             null),
-                    json.path("sha256").asText());
+                    json.path("sha256").asString(""));
         } catch (DateTimeException _) {
             return null;
         }

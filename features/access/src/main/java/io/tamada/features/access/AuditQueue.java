@@ -196,11 +196,10 @@ final class AuditQueue {
     /// Whether an actor has used up its rate for changes or for reads of passwords.
     synchronized boolean hasWaitingChanges() {
         return queues.entrySet().stream()
-                .anyMatch(
-                        it ->
-                                !it.getKey().category().isRefusal()
-                                        && it.getValue().waiting.size()
-                                                > it.getValue().allowed(clock.now()));
+                .anyMatch(it ->
+                        !it.getKey().category().isRefusal()
+                                && it.getValue().waiting.size()
+                                        > it.getValue().allowed(clock.now()));
     }
 
     /// Returns all entries that have not been taken.

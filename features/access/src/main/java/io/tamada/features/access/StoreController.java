@@ -1,9 +1,5 @@
 package io.tamada.features.access;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
@@ -33,6 +29,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Lets the commands on other machines read the keys that describe the cluster.
 @Controller
@@ -78,20 +78,17 @@ final class StoreController {
                 read.header().clusterId(),
                 read.header().revision(),
                 read.responses().stream()
-                        .map(
-                                got ->
-                                        ((Txn.Response.Got) got)
-                                                .kvs().stream()
-                                                        .map(
-                                                                it ->
-                                                                        encode(
-                                                                                it,
-                                                                                visible(
-                                                                                        caller
-                                                                                                .account(),
-                                                                                        keys,
-                                                                                        it)))
-                                                        .toList())
+                        .map(got ->
+                                ((Txn.Response.Got) got)
+                                        .kvs().stream()
+                                                .map(it ->
+                                                        encode(
+                                                                it,
+                                                                visible(
+                                                                        caller.account(),
+                                                                        keys,
+                                                                        it)))
+                                                .toList())
                         .toList());
     }
 
@@ -150,7 +147,7 @@ final class StoreController {
             return JSON.readTree(value) instanceof ObjectNode object
                     ? change.apply(object).toString()
                     : "";
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return "";
         }
     }

@@ -38,10 +38,9 @@ final class TokenVerifier {
 
         @Nullable TokenDocument find(byte[] hash) {
             return stored.tokens().stream()
-                    .filter(
-                            it ->
-                                    MessageDigest.isEqual(
-                                            hash, it.sha256().getBytes(StandardCharsets.UTF_8)))
+                    .filter(it ->
+                            MessageDigest.isEqual(
+                                    hash, it.sha256().getBytes(StandardCharsets.UTF_8)))
                     .map(StoredToken::document)
                     .findFirst()
                     .orElse(null);
@@ -49,14 +48,11 @@ final class TokenVerifier {
 
         String whyUnknown(byte[] hash) {
             return stored.revocations().stream()
-                    .filter(
-                            it ->
-                                    MessageDigest.isEqual(
-                                            hash, it.sha256().getBytes(StandardCharsets.UTF_8)))
-                    .map(
-                            it ->
-                                    "The token %s was revoked at %s."
-                                            .formatted(it.name(), it.revokedAt()))
+                    .filter(it ->
+                            MessageDigest.isEqual(
+                                    hash, it.sha256().getBytes(StandardCharsets.UTF_8)))
+                    .map(it ->
+                            "The token %s was revoked at %s.".formatted(it.name(), it.revokedAt()))
                     .findFirst()
                     .orElse("The token is unknown to this cluster, or was revoked.");
         }

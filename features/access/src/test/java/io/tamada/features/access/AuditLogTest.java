@@ -224,8 +224,9 @@ class AuditLogTest {
         details.addFields(
                 ApiJson.parse(
                         """
-                {"kind": "backup", "parameters": {"members": ["a", "b"], "target": "postgres://u:hush@h"},
-                 "postgresql": {"parameters": {"archive_command": "hush"}, "pg_hba": ["hush"], "x": {"name": "hush"}}}"""));
+                        {"kind": "backup", "parameters": {"members": ["a", "b"], "target": "postgres://u:hush@h"},
+                         "postgresql": {"parameters": {"archive_command": "hush"}, "pg_hba": ["hush"], "x": {"name": "hush"}}}\
+                        """));
         assertThat(details.text())
                 .isEqualTo(
                         "--secret-key --Candidate=db2 kind=backup members=a,b target postgresql.parameters.archive_command postgresql.pg_hba postgresql.x.name");

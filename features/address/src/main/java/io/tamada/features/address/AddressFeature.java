@@ -214,11 +214,8 @@ final class AddressFeature implements Feature, SharedAddress {
         String path = FeatureReport.PATH + "/" + AddressProvider.NAME;
         long confirmations =
                 context.cluster().members().get(others, path, PEER_TIMEOUT).stream()
-                        .map(
-                                response ->
-                                        ApiJson.parse(response.body())
-                                                .at("/status/holder")
-                                                .asText())
+                        .map(response ->
+                                ApiJson.parse(response.body()).at("/status/holder").asString(""))
                         .filter(self()::equals)
                         .count();
         return 2 * (confirmations + 1) > others.size() + 1;

@@ -76,13 +76,13 @@ final class ClaimStore {
                 kv.range(new KeyRange.Prefix(key("")), TIMEOUT).orThrow().kvs()) {
             String name = entry.key().text().substring(prefix.length());
             if (name.equals(HOLDER)) {
-                holder = ApiJson.MAPPER.readValue(entry.value().text(), AddressHolder.class);
+                holder = ApiJson.read(entry.value().text(), AddressHolder.class);
                 revision = entry.modRevision();
                 holderLease = entry.leaseId();
             } else if (name.startsWith(CANDIDATES)) {
                 candidates.put(
                         name.substring(CANDIDATES.length()),
-                        ApiJson.MAPPER.readValue(entry.value().text(), AddressCandidate.class));
+                        ApiJson.read(entry.value().text(), AddressCandidate.class));
                 candidateLease = name.equals(CANDIDATES + self) ? entry.leaseId() : candidateLease;
             }
         }

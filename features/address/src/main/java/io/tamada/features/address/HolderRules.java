@@ -88,13 +88,10 @@ final class HolderRules {
         return facts.claims().candidates().keySet().stream()
                 .filter(name -> !name.equals(except))
                 .min(
-                        Comparator.comparingInt(
-                                        (String name) ->
-                                                -Objects.requireNonNull(
-                                                                facts.claims()
-                                                                        .candidates()
-                                                                        .get(name))
-                                                        .rank())
+                        Comparator.comparingInt((String name) ->
+                                        -Objects.requireNonNull(
+                                                        facts.claims().candidates().get(name))
+                                                .rank())
                                 .thenComparing(name -> !name.equals(facts.preferred()))
                                 .thenComparing(name -> isPrimary(facts.claims(), name))
                                 .thenComparing(Comparator.naturalOrder()))

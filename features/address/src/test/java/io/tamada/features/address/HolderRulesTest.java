@@ -65,15 +65,13 @@ class HolderRulesTest {
         candidates
                 .chars()
                 .mapToObj(Character::toString)
-                .forEach(
-                        name ->
-                                all.put(
-                                        name,
-                                        new AddressCandidate(
-                                                name.equals("a"),
-                                                new ClientPorts(
-                                                        6432, 6433, true, !name.equals("0")),
-                                                name.equals("_") ? 0 : 5000)));
+                .forEach(name ->
+                        all.put(
+                                name,
+                                new AddressCandidate(
+                                        name.equals("a"),
+                                        new ClientPorts(6432, 6433, true, !name.equals("0")),
+                                        name.equals("_") ? 0 : 5000)));
         var claims =
                 new AddressClaims(
                         holder == null

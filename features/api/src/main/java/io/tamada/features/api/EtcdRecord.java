@@ -1,7 +1,5 @@
 package io.tamada.features.api;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.dcs.EtcdGrant;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv;
@@ -15,6 +13,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /// A JSON document that a feature stores under one key in etcd.
 ///
@@ -93,14 +93,14 @@ public record EtcdRecord<T>(ClusterAccess cluster, Bytes key, Class<T> type, int
     private @Nullable T decode(String text) throws UnavailableException {
         JsonNode json = ApiJson.parse(text);
         // The fields of a JSON tree are a user's own.
-        if (type != JsonNode.class && json.path("format").asInt() > format) {
+        if (type != JsonNode.class && json.path("format").asInt(0) > format) {
             throw new UnavailableException(
                     "A later release of Tamada has written the etcd key %s. Upgrade this node."
                             .formatted(key.text()));
         }
         try {
             return json.isObject() ? ApiJson.MAPPER.treeToValue(json, type) : null;
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return null;
         }
     }

@@ -80,11 +80,9 @@ public final class InstalledFeatures implements SettingsProvider {
                     Thread.ofPlatform()
                             .name("feature-load")
                             .daemon()
-                            .uncaughtExceptionHandler(
-                                    (_, failure) ->
-                                            System.err.println(
-                                                    "warning: a feature cannot be loaded: "
-                                                            + failure))
+                            .uncaughtExceptionHandler((_, failure) ->
+                                    System.err.println(
+                                            "warning: a feature cannot be loaded: " + failure))
                             .start(() -> loaded.add(declaration(provider.get()))));
         }
         try {

@@ -1,11 +1,11 @@
 package io.tamada.features.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiClient;
 import io.tamada.core.member.Member;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The response of a member to a request of [MemberClient].
 ///
@@ -20,20 +20,20 @@ public record MemberResponse(Member member, int status, String body) {
     public <T> @Nullable T as(Class<T> type) {
         JsonNode json = ApiJson.parse(body);
         return status / 100 == 2 && json.isObject() && !isStatusDocument(json)
-                ? ApiJson.MAPPER.convertValue(json, type)
+                ? ApiJson.convert(json, type)
                 : null;
     }
 
     /// Describes why [#as] has returned null.
     public ProblemException problem() {
         JsonNode json = ApiJson.parse(body);
-        String code = json.path("code").asText();
+        String code = json.path("code").asString("");
         if (status == 0) {
             return ProblemException.unavailable(
                     "%s is not responding: %s".formatted(member.name(), body));
         }
         return status >= 400 && json.has("detail") && !code.equals("not_found")
-                ? new ProblemException(status, code, json.path("detail").asText())
+                ? new ProblemException(status, code, json.path("detail").asString(""))
                 : unsupported(member);
     }
 

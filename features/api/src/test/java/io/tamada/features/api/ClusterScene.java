@@ -76,11 +76,10 @@ public final class ClusterScene implements TimeSource {
         view =
                 view.withMembers(
                         view.members().stream()
-                                .map(
-                                        member ->
-                                                member.name().value().equals(name)
-                                                        ? change.apply(member)
-                                                        : member)
+                                .map(member ->
+                                        member.name().value().equals(name)
+                                                ? change.apply(member)
+                                                : member)
                                 .toList());
     }
 

@@ -40,14 +40,13 @@ class EtcdRecordTest {
 
     @Test
     void anUpdateGivesUpIfOthersKeepWriting() {
-        assertThatThrownBy(
-                        () ->
-                                counter.update(
-                                        ZERO,
-                                        before -> {
-                                            cluster.etcd.put(KEY, "{\"count\": 10}");
-                                            return before.next();
-                                        }))
+        assertThatThrownBy(() ->
+                        counter.update(
+                                ZERO,
+                                before -> {
+                                    cluster.etcd.put(KEY, "{\"count\": 10}");
+                                    return before.next();
+                                }))
                 .hasMessageContaining("keep changing");
     }
 

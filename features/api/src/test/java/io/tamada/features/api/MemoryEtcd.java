@@ -128,13 +128,11 @@ public final class MemoryEtcd implements EtcdKv {
 
     synchronized List<KeyValue> get(KeyRange range) {
         return keys.values().stream()
-                .filter(
-                        entry ->
-                                switch (range) {
-                                    case KeyRange.Key(Bytes key) -> entry.key().equals(key);
-                                    case KeyRange.Prefix(Bytes prefix) ->
-                                            entry.key().startsWith(prefix);
-                                })
+                .filter(entry ->
+                        switch (range) {
+                            case KeyRange.Key(Bytes key) -> entry.key().equals(key);
+                            case KeyRange.Prefix(Bytes prefix) -> entry.key().startsWith(prefix);
+                        })
                 .toList();
     }
 

@@ -134,10 +134,9 @@ public final class MetricsPage {
         SortedMap<String, MetricFamily> families = parse(scrape);
         Set<String> missing = new TreeSet<>(MetricSources.names(module));
         // The code appends these suffixes to the name that stands in the source.
-        missing.removeIf(
-                name ->
-                        Stream.of("", "_total", "_seconds", "_bytes", "_ready")
-                                .anyMatch(suffix -> families.containsKey(name + suffix)));
+        missing.removeIf(name ->
+                Stream.of("", "_total", "_seconds", "_bytes", "_ready")
+                        .anyMatch(suffix -> families.containsKey(name + suffix)));
         assertThat(missing).as("metrics that the sample scrape of %s lacks", module).isEmpty();
 
         Path page = ReferencePages.root().resolve("docs/reference/metrics.md");
@@ -188,17 +187,15 @@ public final class MetricsPage {
 
     private static String rows(Map<String, MetricFamily> families) {
         StringBuilder rows = new StringBuilder();
-        families.forEach(
-                (name, family) -> {
-                    assertThat(family.help).as("the help of %s", name).matches("[^|]+\\.");
-                    String labels =
-                            family.labels.stream()
-                                    .map(label -> "`" + label + "`")
-                                    .collect(Collectors.joining(", "));
-                    rows.append(
-                            "| `%s` | %s | %s | %s |\n"
-                                    .formatted(name, family.type, labels, family.help));
-                });
+        families.forEach((name, family) -> {
+            assertThat(family.help).as("the help of %s", name).matches("[^|]+\\.");
+            String labels =
+                    family.labels.stream()
+                            .map(label -> "`" + label + "`")
+                            .collect(Collectors.joining(", "));
+            rows.append(
+                    "| `%s` | %s | %s | %s |\n".formatted(name, family.type, labels, family.help));
+        });
         return rows.toString();
     }
 

@@ -239,12 +239,11 @@ final class BackupFeature
     @Override
     public void check(Diagnosis diagnosis) {
         automaticSetups.forEach(setup -> setup.check(diagnosis));
-        configurationProblems.forEach(
-                (number, problem) ->
-                        diagnosis.fail(
-                                number.subject("backups"),
-                                "this member could not archive WAL as the primary",
-                                problem));
+        configurationProblems.forEach((number, problem) ->
+                diagnosis.fail(
+                        number.subject("backups"),
+                        "this member could not archive WAL as the primary",
+                        problem));
     }
 
     @Override

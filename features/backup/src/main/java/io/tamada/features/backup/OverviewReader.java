@@ -76,11 +76,10 @@ final class OverviewReader {
                             ? window
                             : RecoveryWindow.of(version, version.newestTimeline());
             own.ranges()
-                    .forEach(
-                            it ->
-                                    periods.add(
-                                            new BackupOverview.RestorablePeriod(
-                                                    it.from(), it.to(), it.timeline(), major)));
+                    .forEach(it ->
+                            periods.add(
+                                    new BackupOverview.RestorablePeriod(
+                                            it.from(), it.to(), it.timeline(), major)));
         }
         return new BackupOverview(
                 repository == null ? null : repository.location(),
@@ -96,12 +95,9 @@ final class OverviewReader {
                 backups,
                 periods,
                 window.gaps().stream()
-                        .map(
-                                it ->
-                                        new BackupOverview.MissingWal(
-                                                it.first().toString(),
-                                                it.last().toString(),
-                                                it.after()))
+                        .map(it ->
+                                new BackupOverview.MissingWal(
+                                        it.first().toString(), it.last().toString(), it.after()))
                         .toList(),
                 window.reachesEnd(),
                 repository == null ? null : archiver.get(),

@@ -30,42 +30,30 @@ import java.util.stream.Stream;
 public final class BackupCases {
     public static final List<PairCase> ALL =
             Stream.of(RepositoryNumber.values())
-                    .flatMap(
-                            number ->
-                                    Stream.of(
-                                            of(
-                                                    number,
-                                                    BackupSetupOperation.KIND,
-                                                    BackupCases::move),
-                                            of(number, BackupOperation.KIND, BackupCases::backup),
-                                            of(
-                                                    number,
-                                                    DeleteOperation.KIND,
-                                                    model ->
-                                                            removal(
-                                                                    model,
-                                                                    RepositoryWiring
-                                                                            ::deleteOperation,
-                                                                    new DeleteOperation
-                                                                            .DeleteRequest(
-                                                                            BackupClusterModel
-                                                                                    .OLD))),
-                                            of(
-                                                    number,
-                                                    ExpireOperation.KIND,
-                                                    model ->
-                                                            removal(
-                                                                    model,
-                                                                    RepositoryWiring
-                                                                            ::expireOperation,
-                                                                    new ExpireOperation
-                                                                            .ExpireRequest(
-                                                                            null, false, null))),
-                                            of(number, ProofOperation.KIND, BackupCases::proof),
-                                            of(
-                                                    number,
-                                                    InPlaceRestoreOperation.KIND,
-                                                    BackupCases::restore)))
+                    .flatMap(number ->
+                            Stream.of(
+                                    of(number, BackupSetupOperation.KIND, BackupCases::move),
+                                    of(number, BackupOperation.KIND, BackupCases::backup),
+                                    of(
+                                            number,
+                                            DeleteOperation.KIND,
+                                            model ->
+                                                    removal(
+                                                            model,
+                                                            RepositoryWiring::deleteOperation,
+                                                            new DeleteOperation.DeleteRequest(
+                                                                    BackupClusterModel.OLD))),
+                                    of(
+                                            number,
+                                            ExpireOperation.KIND,
+                                            model ->
+                                                    removal(
+                                                            model,
+                                                            RepositoryWiring::expireOperation,
+                                                            new ExpireOperation.ExpireRequest(
+                                                                    null, false, null))),
+                                    of(number, ProofOperation.KIND, BackupCases::proof),
+                                    of(number, InPlaceRestoreOperation.KIND, BackupCases::restore)))
                     .toList();
 
     /// The models that the cases of one pair share.

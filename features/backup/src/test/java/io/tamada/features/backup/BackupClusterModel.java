@@ -108,6 +108,7 @@ public final class BackupClusterModel implements OperationModel {
 
     /// The data with which the present timeline has begun, and its history file.
     private ModelData begun;
+
     private String history = "";
 
     private int lastSegment;
@@ -120,12 +121,11 @@ public final class BackupClusterModel implements OperationModel {
         location = number == RepositoryNumber.FIRST ? "/mnt/backup" : "/mnt/second";
         repository = repositoryAt(location);
         agents =
-                cluster.connect(
-                        (member, request) ->
-                                FakeCluster.ok(
-                                        number.path(ArchiverStatus.PATH).equals(request.path())
-                                                ? archiver(member)
-                                                : readiness(member)));
+                cluster.connect((member, request) ->
+                        FakeCluster.ok(
+                                number.path(ArchiverStatus.PATH).equals(request.path())
+                                        ? archiver(member)
+                                        : readiness(member)));
         events = agents.events;
         begun = cluster.data();
         if (number == RepositoryNumber.FIRST) {

@@ -2,8 +2,6 @@ package io.tamada.features.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.backup.catalog.BackupEntry;
 import io.tamada.features.backup.catalog.WalSegment;
 import io.tamada.features.operations.ModelCluster;
@@ -21,6 +19,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A repository in memory, and the commands of pgBackRest that work on it. A command has its
 /// effects in the order in which pgBackRest has them, with a crash point after each one.

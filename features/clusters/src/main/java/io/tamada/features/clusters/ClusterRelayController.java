@@ -1,6 +1,5 @@
 package io.tamada.features.clusters;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
@@ -15,6 +14,7 @@ import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /// Passes the requests of other machines on to this machine's nodes of the dedicated clusters.
 @Controller("/v1")

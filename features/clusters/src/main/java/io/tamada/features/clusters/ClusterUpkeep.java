@@ -1,7 +1,5 @@
 package io.tamada.features.clusters;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.config.Secret;
 import io.tamada.core.member.Member;
@@ -36,6 +34,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The recurring work for the dedicated clusters. The host's leader replaces machines that have
 /// left and removes expired backups. The machine of each cluster's primary does the rest.
@@ -163,7 +163,7 @@ final class ClusterUpkeep {
         NodeAccess node = host.nodeAt(config);
         JsonNode section = node.get("/config").path("standby_cluster");
         if (source != null && source.leader() != null && section.has("host")) {
-            String before = section.path("host").asText();
+            String before = section.path("host").asString("");
             String hosts = CopiedConfig.hosts(source.members(), before);
             // A new order alone is no reason to interrupt a working connection.
             if (leader.isStreaming()
@@ -231,7 +231,7 @@ final class ClusterUpkeep {
             return;
         }
         // The request fails on a former primary that has missed the upgrade.
-        int major = host.nodeAt(config).get("/primary").path("server_version").asInt() / 10_000;
+        int major = host.nodeAt(config).get("/primary").path("server_version").asInt(0) / 10_000;
         if (major > 0) {
             host.updateCluster(cluster.id(), it -> it.withVersion(major));
         }
@@ -256,7 +256,7 @@ final class ClusterUpkeep {
             return;
         }
         for (JsonNode node : host.nodeAt(config).get("/cluster").path("membership").path("nodes")) {
-            String name = node.path("name").asText();
+            String name = node.path("name").asString("");
             if (cluster.departed().contains(name)) {
                 host.run(config, List.of("leave", "--", name), Map.of());
                 LOG.info("Removed {} from the dedicated cluster {}", name, cluster.name());

@@ -17,6 +17,7 @@ import java.util.List;
 public final class LinkedClusterDependencies implements DependencySource {
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<Dependency> dependencies(ClusterView view) {
         ClusterConfig config = view.config();
         String tie = config == null ? null : FollowerSlots.whyTied(config);

@@ -169,7 +169,10 @@ final class AgentPrimarySite implements PrimarySite {
 
     @Override
     public boolean hasBackups() {
-        return !ApiJson.parse(config().json()).at("/tamada/backup/repository").asText("").isEmpty();
+        return !ApiJson.parse(config().json())
+                .at("/tamada/backup/repository")
+                .asString("")
+                .isEmpty();
     }
 
     @Override

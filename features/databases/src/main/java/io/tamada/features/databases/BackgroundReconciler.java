@@ -108,17 +108,14 @@ final class BackgroundReconciler {
             report(result.problems());
             if (isUsed) {
                 sharedOwners =
-                        change(
-                                session -> {
-                                    if (site.isDedicatedOriginal()) {
-                                        new CredentialChanges(session).claimUnmarked();
-                                    }
-                                    session.cipher().refreshCopies();
-                                    unfinishedImports =
-                                            DatabaseReconciliation.unfinishedImports(session);
-                                    return SharedOwner.findAmong(
-                                            session.sql(), session.catalog().all());
-                                });
+                        change(session -> {
+                            if (site.isDedicatedOriginal()) {
+                                new CredentialChanges(session).claimUnmarked();
+                            }
+                            session.cipher().refreshCopies();
+                            unfinishedImports = DatabaseReconciliation.unfinishedImports(session);
+                            return SharedOwner.findAmong(session.sql(), session.catalog().all());
+                        });
             }
             return result.next();
         } catch (ProblemException failure) {
@@ -137,12 +134,11 @@ final class BackgroundReconciler {
     }
 
     private void report(Map<String, String> found) {
-        found.forEach(
-                (database, problem) -> {
-                    if (!problem.equals(problems.get(database))) {
-                        LOG.warn("The database {} needs attention. {}", database, problem);
-                    }
-                });
+        found.forEach((database, problem) -> {
+            if (!problem.equals(problems.get(database))) {
+                LOG.warn("The database {} needs attention. {}", database, problem);
+            }
+        });
         problems = found;
     }
 }

@@ -202,20 +202,18 @@ final class DatabasesFeature implements Feature, ImportTargets.ImportHost {
     public void check(Diagnosis diagnosis) {
         reconciler
                 .problems()
-                .forEach(
-                        (database, problem) ->
-                                diagnosis.warn(
-                                        "database " + database,
-                                        problem.replaceFirst("\\.$", ""),
-                                        "the leader tries again every minute"));
+                .forEach((database, problem) ->
+                        diagnosis.warn(
+                                "database " + database,
+                                problem.replaceFirst("\\.$", ""),
+                                "the leader tries again every minute"));
         reconciler
                 .sharedOwners()
-                .forEach(
-                        shared ->
-                                diagnosis.warn(
-                                        "database " + shared.database(),
-                                        shared.problem(),
-                                        SharedOwner.REMEDY));
+                .forEach(shared ->
+                        diagnosis.warn(
+                                "database " + shared.database(),
+                                shared.problem(),
+                                SharedOwner.REMEDY));
         for (String name : reconciler.unfinishedImports()) {
             diagnosis.warn(
                     "database " + name,

@@ -41,10 +41,9 @@ public final class DatabasesProvider implements FeatureProvider {
         DatabaseSettings settings = DatabaseSettings.of(survey.config());
         Stream.concat(settings.clientAddress().stream(), settings.readAddress().stream())
                 .distinct()
-                .map(
-                        address ->
-                                "URLs with %s keep working only if that address leads to this node without a check of the REST API."
-                                        .formatted(address))
+                .map(address ->
+                        "URLs with %s keep working only if that address leads to this node without a check of the REST API."
+                                .formatted(address))
                 .forEach(survey::note);
         survey.note(
                 "All roles keep their passwords, but tamada db can no longer print them. To save"

@@ -1,6 +1,5 @@
 package io.tamada.features.databases;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.FeatureContext;
@@ -17,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Starts the operation that destroys the cluster of a dedicated database when the drop of that
 /// database is due. It runs on the host's leader, and has no thread without dedicated clusters.
@@ -83,11 +83,10 @@ final class DedicatedDrops {
             if (clock.now().isAtOrAfter(nextPass) && !site.config().pause()) {
                 nextPass = clock.now().plus(INTERVAL);
                 all.list().databases().stream()
-                        .filter(
-                                it ->
-                                        it.dedicated()
-                                                && it.dropAt() != null
-                                                && !retryAt.containsKey(it.cluster()))
+                        .filter(it ->
+                                it.dedicated()
+                                        && it.dropAt() != null
+                                        && !retryAt.containsKey(it.cluster()))
                         .forEach(it -> advance(all, it));
             }
         } catch (ProblemException failure) {

@@ -1,12 +1,12 @@
 package io.tamada.features.databases;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.EtcdRecord;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.UnavailableException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Keeps the [ForkApplications] in the host cluster's etcd.
 

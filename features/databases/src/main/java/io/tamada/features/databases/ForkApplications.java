@@ -59,24 +59,22 @@ final class ForkApplications {
 
     /// Must precede the attachment, whose result may remain unknown.
     void add(String fork, String application) {
-        update(
-                forks ->
-                        forks.computeIfPresent(
-                                fork,
-                                (_, before) -> {
-                                    Set<String> after = new TreeSet<>(before);
-                                    after.add(application);
-                                    return after;
-                                }));
+        update(forks ->
+                forks.computeIfPresent(
+                        fork,
+                        (_, before) -> {
+                            Set<String> after = new TreeSet<>(before);
+                            after.add(application);
+                            return after;
+                        }));
     }
 
     /// @param kept the forks whose entries stay, unless `found` replaces them.
     void replace(Set<String> kept, Map<String, Set<String>> found) {
-        update(
-                forks -> {
-                    forks.keySet().retainAll(kept);
-                    forks.putAll(found);
-                });
+        update(forks -> {
+            forks.keySet().retainAll(kept);
+            forks.putAll(found);
+        });
     }
 
     private void update(Consumer<Map<String, Set<String>>> change) {

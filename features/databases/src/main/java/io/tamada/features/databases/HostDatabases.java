@@ -261,23 +261,19 @@ final class HostDatabases {
     Runnable surveyForks() {
         Set<String> kept = new HashSet<>();
         Map<String, Set<String>> found = new HashMap<>();
-        forkIds.forEach(
-                (cluster, id) -> {
-                    try {
-                        // The rollback of a changeover would bring other attachments back.
-                        if (catalog(cluster).stream()
-                                .noneMatch(it -> it.state().equals("replaced"))) {
-                            found.put(
-                                    id,
-                                    new TreeSet<>(
-                                            attachmentsIn(cluster)
-                                                    .map(Attachment::application)
-                                                    .toList()));
-                        }
-                    } catch (ProblemException _) {
-                        kept.add(id);
-                    }
-                });
+        forkIds.forEach((cluster, id) -> {
+            try {
+                // The rollback of a changeover would bring other attachments back.
+                if (catalog(cluster).stream().noneMatch(it -> it.state().equals("replaced"))) {
+                    found.put(
+                            id,
+                            new TreeSet<>(
+                                    attachmentsIn(cluster).map(Attachment::application).toList()));
+                }
+            } catch (ProblemException _) {
+                kept.add(id);
+            }
+        });
         return () -> forks.replace(kept, found);
     }
 

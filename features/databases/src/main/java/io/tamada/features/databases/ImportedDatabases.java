@@ -67,50 +67,46 @@ public record ImportedDatabases(PrimarySite site, ChangeRunner reader, ChangeRun
     @Override
     public void create(String name, String importName, String options) {
         var _ =
-                changer.change(
-                        session -> {
-                            new DatabaseCreator(session).createForImport(name, importName, options);
-                            return true;
-                        });
+                changer.change(session -> {
+                    new DatabaseCreator(session).createForImport(name, importName, options);
+                    return true;
+                });
     }
 
     @Override
     public void open(String name, String importName, String actor) {
         var _ =
-                changer.change(
-                        session -> {
-                            ManagedDatabase database = recordOf(session, name, importName);
-                            if (database != null && database.isImporting()) {
-                                session.catalog()
-                                        .save(
-                                                database.withReady(true)
-                                                        .withVersion(ManagedDatabase.VERSION),
-                                                List.of(
-                                                        "ALTER ROLE %s NOBYPASSRLS"
-                                                                .formatted(
-                                                                        SqlSession.identifier(
-                                                                                database
-                                                                                        .owner()))));
-                                site.event(
-                                        EventKind.DATABASE_CREATED,
-                                        "The database %s has been imported.".formatted(name),
-                                        actor);
-                            }
-                            return true;
-                        });
+                changer.change(session -> {
+                    ManagedDatabase database = recordOf(session, name, importName);
+                    if (database != null && database.isImporting()) {
+                        session.catalog()
+                                .save(
+                                        database.withReady(true)
+                                                .withVersion(ManagedDatabase.VERSION),
+                                        List.of(
+                                                "ALTER ROLE %s NOBYPASSRLS"
+                                                        .formatted(
+                                                                SqlSession.identifier(
+                                                                        database.owner()))));
+                        site.event(
+                                EventKind.DATABASE_CREATED,
+                                "The database %s has been imported.".formatted(name),
+                                actor);
+                    }
+                    return true;
+                });
     }
 
     @Override
     public void discard(String name, String importName) {
         var _ =
-                changer.change(
-                        session -> {
-                            ManagedDatabase database = recordOf(session, name, importName);
-                            if (database != null && database.isImporting()) {
-                                new DatabaseRemover(session).dropNow(database);
-                            }
-                            return true;
-                        });
+                changer.change(session -> {
+                    ManagedDatabase database = recordOf(session, name, importName);
+                    if (database != null && database.isImporting()) {
+                        new DatabaseRemover(session).dropNow(database);
+                    }
+                    return true;
+                });
     }
 
     @Override

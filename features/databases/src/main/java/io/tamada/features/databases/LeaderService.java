@@ -184,11 +184,10 @@ final class LeaderService {
                     .map(HostPort::host)
                     .filter(host -> !names.contains(TlsNames.normalized(host)))
                     .filter(host -> !names.contains(host.replaceFirst("^[^.]*", "*")))
-                    .forEach(
-                            host ->
-                                    warnings.add(
-                                            "Unless %s is the name of every node, add it to tamada.tls_names, because clients check that it is in the server's certificate."
-                                                    .formatted(host)));
+                    .forEach(host ->
+                            warnings.add(
+                                    "Unless %s is the name of every node, add it to tamada.tls_names, because clients check that it is in the server's certificate."
+                                            .formatted(host)));
         }
         RegionLink link = RegionLink.of(site.config());
         if (link != null) {

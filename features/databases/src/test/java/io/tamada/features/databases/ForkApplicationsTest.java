@@ -3,7 +3,6 @@ package io.tamada.features.databases;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.clusters.shared.HostedClusters;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Checks which applications are affected by a fork that is down.
 class ForkApplicationsTest implements HostedClusters, ForkApplications.ForkListStore {

@@ -19,7 +19,8 @@ final class CheckSessions {
             """
             SET lock_timeout = '20ms'; SET statement_timeout = '2s';
             SELECT set_config('idle_session_timeout', '2s', false)
-             WHERE current_setting('server_version_num')::int >= 140000""";
+             WHERE current_setting('server_version_num')::int >= 140000\
+            """;
 
     private CheckSessions() {}
 

@@ -73,14 +73,10 @@ record DatabaseFindings(
     private List<HealthFinding> sequences() {
         List<HealthFinding> findings =
                 databases.stream()
-                        .flatMap(
-                                database ->
-                                        factsOf(database).nearLimit().stream()
-                                                .map(
-                                                        sequence ->
-                                                                Map.entry(
-                                                                        database.row().name(),
-                                                                        sequence)))
+                        .flatMap(database ->
+                                factsOf(database).nearLimit().stream()
+                                        .map(sequence ->
+                                                Map.entry(database.row().name(), sequence)))
                         .sorted(Comparator.comparingDouble(it -> -it.getValue().use()))
                         .limit(MAX_FINDINGS)
                         .map(it -> sequence(it.getKey(), it.getValue()))
@@ -146,16 +142,15 @@ record DatabaseFindings(
                 databases.stream()
                         .collect(Collectors.toMap(it -> it.row().oid(), DatabaseFindings::factsOf));
         return server.databases().stream()
-                .map(
-                        row ->
-                                new OutdatedDatabase(
-                                        row,
-                                        facts.getOrDefault(row.oid(), DatabaseSurvey.NONE)
-                                                .collations()))
+                .map(row ->
+                        new OutdatedDatabase(
+                                row,
+                                facts.getOrDefault(row.oid(), DatabaseSurvey.NONE).collations()))
                 .filter(it -> it.row().collation() != null || !it.collations().isEmpty())
                 .toList();
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<HealthFinding> collations() {
         List<OutdatedDatabase> outdated = outdated();
         if (outdated.isEmpty()) {

@@ -21,6 +21,7 @@ final class DatabaseSchedule {
 
     /// Most of this time goes into filling the catalog caches of the new server process.
     private static final Duration SESSION_COST = Duration.ofMillis(40);
+
     private static final Duration SEQUENCE_COST = Duration.ofNanos(100_000);
 
     /// The interval for a database that has writes, a finding or a failed check. It is a little
@@ -86,10 +87,8 @@ final class DatabaseSchedule {
 
     /// Makes every database due. After a restart, the server may have other data or libraries.
     void invalidate() {
-        databases.replaceAll(
-                (_, old) ->
-                        new CheckedDatabase(
-                                old.row(), old.facts(), null, old.writes(), old.failure()));
+        databases.replaceAll((_, old) ->
+                new CheckedDatabase(old.row(), old.facts(), null, old.writes(), old.failure()));
     }
 
     /// Grants the budget of one round. An overdraft is carried over, and a surplus is not.
@@ -115,10 +114,8 @@ final class DatabaseSchedule {
     List<ServerSurvey.DatabaseRow> byUrgency(Monotonic now) {
         return candidates()
                 .sorted(
-                        Comparator.comparing(
-                                        (CheckedDatabase it) ->
-                                                !it.needsAttention()
-                                                        && it.row().collation() == null)
+                        Comparator.comparing((CheckedDatabase it) ->
+                                        !it.needsAttention() && it.row().collation() == null)
                                 .thenComparing(it -> it.dueIn(now)))
                 .map(CheckedDatabase::row)
                 .toList();

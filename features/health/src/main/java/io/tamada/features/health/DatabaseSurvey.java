@@ -96,7 +96,8 @@ record DatabaseSurvey(
                    CASE WHEN ascends THEN seqmax BETWEEN 1 AND 9223372036854775806 ELSE seqmin BETWEEN -9223372036854775807 AND -1 END,
                    coalesce(own, 0), coalesce(of_column, 0),
                    (SELECT nspname FROM pg_namespace WHERE oid = c.relnamespace), c.relname, attname, format_type(atttypid, atttypmod), is_numeric
-              FROM fullest LEFT JOIN pg_class AS c ON c.oid = attrelid"""
+              FROM fullest LEFT JOIN pg_class AS c ON c.oid = attrelid\
+            """
                     .formatted(BATCH, MAX_SEQUENCES);
 
     /// Every database has hundreds of collations, so only those that an object uses are examined.
@@ -110,7 +111,8 @@ record DatabaseSurvey(
                             THEN EXISTS (SELECT FROM pg_index WHERE pg_collation.oid = ANY (indcollation)) END))
             SELECT (SELECT nspname FROM pg_namespace WHERE oid = collnamespace), collname,
                    'recorded ' || collversion || ', now ' || pg_collation_actual_version(oid)
-              FROM used WHERE collversion <> pg_collation_actual_version(oid) ORDER BY 1, 2 LIMIT 20""";
+              FROM used WHERE collversion <> pg_collation_actual_version(oid) ORDER BY 1, 2 LIMIT 20\
+            """;
 
     /// Each batch of sequences has its own session, so that no session lasts long.
     static DatabaseSurvey read(SessionSource login) throws SqlFailure {
@@ -124,10 +126,9 @@ record DatabaseSurvey(
                 if (count == 0) {
                     collations =
                             session.rows(COLLATIONS).stream()
-                                    .map(
-                                            row ->
-                                                    new OutdatedCollation(
-                                                            row.text(1), row.text(2), row.text(3)))
+                                    .map(row ->
+                                            new OutdatedCollation(
+                                                    row.text(1), row.text(2), row.text(3)))
                                     .toList();
                 }
                 rows = session.rows(SEQUENCES, after);

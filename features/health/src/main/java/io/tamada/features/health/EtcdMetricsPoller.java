@@ -110,11 +110,10 @@ final class EtcdMetricsPoller {
     private EtcdResults judge(EtcdSample sample) {
         Monotonic now = context.clock().now();
         // The counters start again at zero when etcd is restarted.
-        samples.removeIf(
-                old ->
-                        old.at().plus(WINDOW).isBefore(now)
-                                || old.sample().fsyncs() > sample.fsyncs()
-                                || old.sample().leaderChanges() > sample.leaderChanges());
+        samples.removeIf(old ->
+                old.at().plus(WINDOW).isBefore(now)
+                        || old.sample().fsyncs() > sample.fsyncs()
+                        || old.sample().leaderChanges() > sample.leaderChanges());
         samples.add(new TimedSample(now, sample));
         return new EtcdResults(sample, sample.finding(samples.getFirst().sample()));
     }

@@ -61,11 +61,10 @@ final class HealthFeature implements Feature {
         boolean isCopying =
                 snapshot.postgres().isDown()
                         && snapshot.postgres().task() instanceof ServerTask.Running;
-        disks.forEach(
-                (name, trend) -> {
-                    Storage.Space space = name.equals("wal") ? storage.wal() : storage.data();
-                    trend.observe(snapshot.at(), isCopying ? null : space);
-                });
+        disks.forEach((name, trend) -> {
+            Storage.Space space = name.equals("wal") ? storage.wal() : storage.data();
+            trend.observe(snapshot.at(), isCopying ? null : space);
+        });
 
         ClusterView view = snapshot.view();
         ServerStatus status = snapshot.postgres().status();

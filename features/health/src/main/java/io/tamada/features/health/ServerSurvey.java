@@ -78,27 +78,30 @@ record ServerSurvey(
             """
             SELECT NOT pg_is_in_recovery(), current_setting('autovacuum_freeze_max_age'),
                    current_setting('autovacuum_multixact_freeze_max_age'), current_setting('data_checksums')::bool,
-                   coalesce(pg_stat_get_db_checksum_failures(0), 0), current_setting('server_version_num')""";
+                   coalesce(pg_stat_get_db_checksum_failures(0), 0), current_setting('server_version_num')\
+            """;
 
     /// A login cannot set a `lock_timeout` for the locks on its database and on the catalogs. A
     /// `datconnlimit` of -2 marks a database whose `DROP DATABASE` was interrupted.
     private static String databasesQuery(String collation) {
         return """
-            SELECT oid, datname, age(datfrozenxid), mxid_age(datminmxid), coalesce(pg_stat_get_db_checksum_failures(oid), 0),
-                   pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid),
-                   datallowconn AND NOT datistemplate,
-                   oid IN (SELECT coalesce(objid, database) FROM pg_locks
-                            WHERE classid = 'pg_database'::regclass AND mode IN ('ShareLock', 'AccessExclusiveLock')
-                               OR relation < 16384 AND locktype = 'relation' AND mode = 'AccessExclusiveLock'),
-                   %s
-              FROM pg_database WHERE datconnlimit <> -2"""
+        SELECT oid, datname, age(datfrozenxid), mxid_age(datminmxid), coalesce(pg_stat_get_db_checksum_failures(oid), 0),
+               pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid),
+               datallowconn AND NOT datistemplate,
+               oid IN (SELECT coalesce(objid, database) FROM pg_locks
+                        WHERE classid = 'pg_database'::regclass AND mode IN ('ShareLock', 'AccessExclusiveLock')
+                           OR relation < 16384 AND locktype = 'relation' AND mode = 'AccessExclusiveLock'),
+               %s
+          FROM pg_database WHERE datconnlimit <> -2\
+        """
                 .formatted(collation);
     }
 
     private static final String DEFAULT_COLLATION =
             """
             CASE WHEN datallowconn AND datcollversion <> pg_database_collation_actual_version(oid)
-                 THEN 'recorded ' || datcollversion || ', now ' || pg_database_collation_actual_version(oid) END""";
+                 THEN 'recorded ' || datcollversion || ', now ' || pg_database_collation_actual_version(oid) END\
+            """;
 
     /// `VACUUM` ignores the snapshots of other `VACUUM` commands. The feedback of a standby is kept
     /// in its slot if it has one, and otherwise in its WAL sender.
@@ -118,7 +121,8 @@ record ServerSurvey(
                 UNION ALL
                 SELECT 'STANDBY', age(backend_xmin), application_name, NULL, NULL, true
                   FROM pg_stat_activity WHERE backend_type = 'walsender' AND datid IS NULL
-            ) AS holders WHERE age IS NOT NULL ORDER BY kind, age DESC) AS oldest ORDER BY age DESC""";
+            ) AS holders WHERE age IS NOT NULL ORDER BY kind, age DESC) AS oldest ORDER BY age DESC\
+            """;
 
     static ServerSurvey read(SqlSession session) throws SqlFailure {
         SqlRow settings = session.row(SETTINGS);
@@ -127,18 +131,17 @@ record ServerSurvey(
                 isPrimary && settings.number(6) >= FIRST_WITH_DATABASE_COLLATION_VERSION;
         List<DatabaseRow> databases =
                 session.rows(databasesQuery(hasVersions ? DEFAULT_COLLATION : "NULL")).stream()
-                        .map(
-                                row ->
-                                        new DatabaseRow(
-                                                row.number(1),
-                                                row.text(2),
-                                                row.number(3),
-                                                row.number(4),
-                                                row.number(5),
-                                                row.number(6),
-                                                row.isTrue(7),
-                                                row.isTrue(8),
-                                                row.textOrNull(9)))
+                        .map(row ->
+                                new DatabaseRow(
+                                        row.number(1),
+                                        row.text(2),
+                                        row.number(3),
+                                        row.number(4),
+                                        row.number(5),
+                                        row.number(6),
+                                        row.isTrue(7),
+                                        row.isTrue(8),
+                                        row.textOrNull(9)))
                         .toList();
         long failures =
                 settings.number(5)

@@ -78,10 +78,8 @@ final class StandbyLagTracker {
         // The newest position is kept, so that the time at which it was reached is not lost.
         while (positions.size() > 1
                 && standbys.values().stream()
-                        .allMatch(
-                                it ->
-                                        it.replayed().bytesSince(positions.getFirst().position())
-                                                >= 0)) {
+                        .allMatch(it ->
+                                it.replayed().bytesSince(positions.getFirst().position()) >= 0)) {
             positions.removeFirst();
         }
         if (positions.size() > MAX_POSITIONS) {

@@ -12,15 +12,15 @@ class EtcdSampleTest {
         return Objects.requireNonNull(
                 EtcdSample.parse(
                         """
-            # HELP etcd_server_has_leader Whether or not a leader exists.
-            etcd_disk_wal_fsync_duration_seconds_bucket{le="0.512"} %d
-            etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} %d
-            etcd_disk_wal_fsync_duration_seconds_sum 1.5
-            etcd_server_has_leader %d
-            etcd_server_id{server_id="a b"} 1
-            etcd_server_leader_changes_seen_total %d
-            etcd_server_proposals_committed_total 1.2e+06
-            """
+                        # HELP etcd_server_has_leader Whether or not a leader exists.
+                        etcd_disk_wal_fsync_duration_seconds_bucket{le="0.512"} %d
+                        etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} %d
+                        etcd_disk_wal_fsync_duration_seconds_sum 1.5
+                        etcd_server_has_leader %d
+                        etcd_server_id{server_id="a b"} 1
+                        etcd_server_leader_changes_seen_total %d
+                        etcd_server_proposals_committed_total 1.2e+06
+                        """
                                 .formatted(fast, all, hasLeader, changes)));
     }
 

@@ -29,18 +29,17 @@ class HealthMetricsPageTest {
     private static MemberHealthState primary(int databases, long xidAge, double memberUse) {
         List<ServerSurvey.DatabaseRow> rows =
                 IntStream.range(0, databases)
-                        .mapToObj(
-                                oid ->
-                                        new ServerSurvey.DatabaseRow(
-                                                oid,
-                                                "private" + oid,
-                                                xidAge,
-                                                0,
-                                                1,
-                                                0,
-                                                true,
-                                                false,
-                                                "recorded 1, now 2"))
+                        .mapToObj(oid ->
+                                new ServerSurvey.DatabaseRow(
+                                        oid,
+                                        "private" + oid,
+                                        xidAge,
+                                        0,
+                                        1,
+                                        0,
+                                        true,
+                                        false,
+                                        "recorded 1, now 2"))
                         .toList();
         var sequence =
                 new DatabaseSurvey.SequenceUse("private", "private", 9, true, true, 1, 0, null);
@@ -65,10 +64,9 @@ class HealthMetricsPageTest {
                                 List.of(holder)),
                         Instant.EPOCH,
                         rows.stream()
-                                .map(
-                                        row ->
-                                                new DatabaseSchedule.CheckedDatabase(
-                                                        row, facts, null, 0, "private"))
+                                .map(row ->
+                                        new DatabaseSchedule.CheckedDatabase(
+                                                row, facts, null, 0, "private"))
                                 .toList(),
                         "private");
         EtcdSample etcd = EtcdSampleTest.sample(1, 1, 5, 6);

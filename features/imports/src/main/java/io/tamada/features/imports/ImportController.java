@@ -360,13 +360,12 @@ final class ImportController {
         return feature().imports().reversed().stream()
                 .filter(it -> ImportPlan.of(it).database().equals(name))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new ProblemException(
-                                        404,
-                                        "import_not_found",
-                                        "There is no import of a database %s. Run tamada db import status to see the imports, with --cluster NAME for a dedicated cluster."
-                                                .formatted(name)));
+                .orElseThrow(() ->
+                        new ProblemException(
+                                404,
+                                "import_not_found",
+                                "There is no import of a database %s. Run tamada db import status to see the imports, with --cluster NAME for a dedicated cluster."
+                                        .formatted(name)));
     }
 
     /// Only the leader knows the progress. Without a leader, any member reports the rest.

@@ -104,12 +104,11 @@ final class ImportsFeature implements Feature, OperationKindSource {
         return activities.computeIfAbsent(
                 plan.name(),
                 _ ->
-                        new ImportActivity(
-                                problem ->
-                                        announce(
-                                                EventKind.IMPORT_AT_RISK,
-                                                "The import of %s needs attention. %s"
-                                                        .formatted(plan.database(), problem))));
+                        new ImportActivity(problem ->
+                                announce(
+                                        EventKind.IMPORT_AT_RISK,
+                                        "The import of %s needs attention. %s"
+                                                .formatted(plan.database(), problem))));
     }
 
     ImportStatus statusOf(DurableOperation operation) {
@@ -203,11 +202,9 @@ final class ImportsFeature implements Feature, OperationKindSource {
     private boolean sweep(List<DurableOperation> all, boolean isResponsible) {
         // A former leader must not keep the password and the dump.
         Map<String, Boolean> isObsolete = new HashMap<>();
-        all.forEach(
-                it ->
-                        isObsolete.put(
-                                ImportPlan.of(it).name(),
-                                it.state().isFinished() || !isResponsible));
+        all.forEach(it ->
+                isObsolete.put(
+                        ImportPlan.of(it).name(), it.state().isFinished() || !isResponsible));
         Path root = ImportResources.directory(context);
         try (Stream<Path> directories =
                 Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {

@@ -63,11 +63,10 @@ record ConfigSchema(List<SettingDescription> settings) {
     static ConfigSchema of(SettingsSchema schema) {
         return new ConfigSchema(
                 schema.settings().stream()
-                        .filter(
-                                setting ->
-                                        setting.effect() != SettingEffect.NONE
-                                                && !setting.isOlderName()
-                                                && !setting.key().contains(SettingsSchema.ANY_NAME))
+                        .filter(setting ->
+                                setting.effect() != SettingEffect.NONE
+                                        && !setting.isOlderName()
+                                        && !setting.key().contains(SettingsSchema.ANY_NAME))
                         .map(setting -> describe(setting, schema.setting(setting.section())))
                         .toList());
     }

@@ -14,6 +14,7 @@ record HeaviestQueries(String member, List<HeavyQuery> queries, @Nullable Statem
     /// @param timeShare the share of the execution time of all statements, from 0 to 1.
     /// @param cacheHitRatio the share of blocks that were found in the shared buffers, from 0 to 1.
     /// @param query the statement, with masked passwords, shortened to 1,000 characters.
+    @SuppressWarnings("InvalidParam")
     record HeavyQuery(
             @Nullable String queryId,
             @Nullable String user,

@@ -39,7 +39,8 @@ final class QueryReader {
             FROM (SELECT *, count(*) OVER () AS total FROM pg_stat_activity
                   WHERE backend_type = 'client backend' AND state <> 'idle' AND pid <> pg_backend_pid()
                   ORDER BY coalesce(xact_start, query_start), pid LIMIT ?::integer) AS sessions
-            ORDER BY coalesce(xact_start, query_start), pid""";
+            ORDER BY coalesce(xact_start, query_start), pid\
+            """;
 
     private static final String EXTENSION =
             """
@@ -48,7 +49,8 @@ final class QueryReader {
                    (SELECT extnamespace::regnamespace FROM pg_extension WHERE extname = 'pg_stat_statements'),
                    coalesce((SELECT setting FROM pg_file_settings WHERE name = 'shared_preload_libraries'
                              ORDER BY seqno DESC LIMIT 1), current_setting('shared_preload_libraries')),
-                   current_database()""";
+                   current_database()\
+            """;
 
     private final String member;
     private final SqlSession session;
@@ -108,7 +110,8 @@ final class QueryReader {
                        left(query, 4000)
                 FROM %s.pg_stat_statements
                 LEFT JOIN pg_roles AS r ON r.oid = userid LEFT JOIN pg_database AS d ON d.oid = dbid
-                ORDER BY %s DESC LIMIT %d"""
+                ORDER BY %s DESC LIMIT %d\
+                """
                         .formatted(schema, order.column, limit);
         try {
             return new HeaviestQueries(

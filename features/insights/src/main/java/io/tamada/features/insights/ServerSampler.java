@@ -35,7 +35,8 @@ final class ServerSampler {
             """
             SELECT (SELECT sum(xact_commit + xact_rollback) FROM pg_stat_database),
                    (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'),
-                   current_setting('max_connections')""";
+                   current_setting('max_connections')\
+            """;
 
     private static final String SIZE = "SELECT sum(pg_database_size(oid)) FROM pg_database";
 

@@ -24,14 +24,14 @@ class ConfigSchemaTest {
             delimiter = '|',
             textBlock =
                     """
-            ttl                          | "type":"duration","default_value":30,
-            synchronous_mode             | "choices":["off","on","quorum"],"default_value":"off"
-            synchronous_node_count       | "type":"integer","default_value":1,"minimum":0,"is_protected":false
-            standby_cluster.port         | "type":"integer","default_value":5432
-            postgresql.parameters        | "type":"json"
-            postgresql.callbacks.on_stop | "is_protected":true
-            tamada.pooling.enabled       | "description":"Runs PgBouncer on every node."
-            """)
+                    ttl                          | "type":"duration","default_value":30,
+                    synchronous_mode             | "choices":["off","on","quorum"],"default_value":"off"
+                    synchronous_node_count       | "type":"integer","default_value":1,"minimum":0,"is_protected":false
+                    standby_cluster.port         | "type":"integer","default_value":5432
+                    postgresql.parameters        | "type":"json"
+                    postgresql.callbacks.on_stop | "is_protected":true
+                    tamada.pooling.enabled       | "description":"Runs PgBouncer on every node."
+                    """)
     void describesASetting(String key, String json) {
         assertThat(ApiJson.text(Objects.requireNonNull(settings.get(key)))).contains(json);
     }

@@ -1,12 +1,12 @@
 package io.tamada.features.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.rest.api.ApiJson;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Compares two versions of the settings that a release declares.
 final class DeclaredConfig {
@@ -25,8 +25,8 @@ final class DeclaredConfig {
     /// declares that default, because it cannot know the cluster, and earlier agents read it too.
     static JsonNode withDefaultMode(JsonNode before, JsonNode declared) {
         return declared instanceof ObjectNode settings
-                        && settings.path(MODE).booleanValue()
-                        && !before.path(MODE).booleanValue()
+                        && settings.path(MODE).booleanValue(false)
+                        && !before.path(MODE).booleanValue(false)
                 ? settings.deepCopy().put(MODE, "quorum")
                 : declared;
     }

@@ -64,12 +64,11 @@ final class KubernetesFeature implements Feature {
         }
         running.reconciler()
                 .failing()
-                .forEach(
-                        subject ->
-                                diagnosis.warn(
-                                        "Helm release",
-                                        subject + " cannot be applied",
-                                        "the log of the pod has the reason"));
+                .forEach(subject ->
+                        diagnosis.warn(
+                                "Helm release",
+                                subject + " cannot be applied",
+                                "the log of the pod has the reason"));
         String conflict = running.remover().conflict();
         if (conflict != null) {
             diagnosis.warn(

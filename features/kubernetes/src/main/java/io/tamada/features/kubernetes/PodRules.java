@@ -140,12 +140,11 @@ final class PodRules {
     static List<NodeRecord> surplus(
             List<NodeRecord> nodes, ClusterView view, Dependencies dependencies, int replicas) {
         return nodes.stream()
-                .filter(
-                        it ->
-                                !it.wantsVote()
-                                        && !it.leaves()
-                                        && ordinal(it.name()) >= replicas
-                                        && view.member(it.name()) == null)
+                .filter(it ->
+                        !it.wantsVote()
+                                && !it.leaves()
+                                && ordinal(it.name()) >= replicas
+                                && view.member(it.name()) == null)
                 .filter(it -> dependencies.conflictWithRemovalOf(it.name().value()) == null)
                 .toList();
     }

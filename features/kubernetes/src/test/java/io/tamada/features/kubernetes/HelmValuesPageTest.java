@@ -1,6 +1,5 @@
 package io.tamada.features.kubernetes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.YamlText;
 import io.tamada.features.api.ReferencePages;
 import io.tamada.rest.api.ApiJson;
@@ -11,6 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import tools.jackson.databind.JsonNode;
 
 /// Generates the reference of the chart's values, and the chart's copy of the alert rules:
 ///
@@ -61,30 +61,26 @@ class HelmValuesPageTest {
         if (schema.has("properties")) {
             return schema.path("properties")
                     .propertyStream()
-                    .map(
-                            it ->
-                                    rows(
-                                            path + "." + it.getKey(),
-                                            it.getValue(),
-                                            value.path(it.getKey())))
+                    .map(it ->
+                            rows(path + "." + it.getKey(), it.getValue(), value.path(it.getKey())))
                     .collect(Collectors.joining());
         }
         String choices =
                 schema.path("enum")
                         .valueStream()
-                        .map(JsonNode::asText)
+                        .map(it -> it.asString(""))
                         .filter(it -> !it.isEmpty())
                         .filter(it -> !it.isEmpty())
                         .collect(Collectors.joining("`, `"));
         String shown =
                 value.isEmpty()
-                        ? value.asText()
+                        ? value.asString("")
                         : YamlText.flow(ApiJson.MAPPER.convertValue(value, Object.class));
         return "| `%s` | %s | %s%s |\n"
                 .formatted(
                         path.substring(1),
                         shown.isEmpty() ? "" : "`" + shown + "`",
-                        schema.path("description").asText(),
+                        schema.path("description").asString(""),
                         choices.isEmpty() ? "" : " The choices are `" + choices + "`.");
     }
 }

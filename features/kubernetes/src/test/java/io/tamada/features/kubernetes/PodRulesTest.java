@@ -68,16 +68,15 @@ class PodRulesTest {
 
     private static List<NodeRecord> nodes(int count) {
         return IntStream.range(0, count)
-                .mapToObj(
-                        i ->
-                                new NodeRecord(
-                                        new NodeId("%032x".formatted(i)),
-                                        pod(i),
-                                        new NodeAddress("h", 1, 2, 3, 4),
-                                        i < 3,
-                                        false,
-                                        List.of(),
-                                        0))
+                .mapToObj(i ->
+                        new NodeRecord(
+                                new NodeId("%032x".formatted(i)),
+                                pod(i),
+                                new NodeAddress("h", 1, 2, 3, 4),
+                                i < 3,
+                                false,
+                                List.of(),
+                                0))
                 .toList();
     }
 

@@ -68,7 +68,8 @@ final class CatalogQuery {
             """
             CASE WHEN getdatabaseencoding() <> 'SQL_ASCII' THEN value
                 WHEN value COLLATE "C" ~ '^(?:[\\x01-\\x7f]|[\\xc2-\\xdf][\\x80-\\xbf]|[\\xe0-\\xef][\\x80-\\xbf]{2}|[\\xf0-\\xf4][\\x80-\\xbf]{3})*$' THEN value
-                ELSE '{"encoding of a text": "not UTF-8", ' || convert_from(convert(convert_to(substr(value, 2), 'SQL_ASCII'), 'LATIN1', 'UTF8'), 'SQL_ASCII') END""";
+                ELSE '{"encoding of a text": "not UTF-8", ' || convert_from(convert(convert_to(substr(value, 2), 'SQL_ASCII'), 'LATIN1', 'UTF8'), 'SQL_ASCII') END\
+            """;
 
     private static final int BYTES_PER_ROW = 8 << 10;
 
@@ -176,14 +177,14 @@ final class CatalogQuery {
             List<CatalogRule> rules, Map<String, List<CatalogColumn>> side, boolean hidesOids) {
         return (scope.isForeign() ? GIVEN_OBJECTS : "")
                 + """
-        SELECT key, name, part, CASE WHEN padding = 0 THEN %s ELSE '' END AS json, id
-        FROM (SELECT *, generate_series(0, octet_length(value) / %d) AS padding FROM (
-            SELECT hashtextextended(regexp_replace(name || part, '%s', '\\1', 'g') COLLATE "C", 0) AS key, name, part, id,
-                CASE WHEN octet_length(value) > %d THEN json_build_object('long definition', hashtextextended(value COLLATE "C", 0))::text
-                    ELSE value END COLLATE "C" AS value
-            FROM (%s) AS t ORDER BY key, value) AS t) AS t
-        ORDER BY key, value
-        """
+                SELECT key, name, part, CASE WHEN padding = 0 THEN %s ELSE '' END AS json, id
+                FROM (SELECT *, generate_series(0, octet_length(value) / %d) AS padding FROM (
+                    SELECT hashtextextended(regexp_replace(name || part, '%s', '\\1', 'g') COLLATE "C", 0) AS key, name, part, id,
+                        CASE WHEN octet_length(value) > %d THEN json_build_object('long definition', hashtextextended(value COLLATE "C", 0))::text
+                            ELSE value END COLLATE "C" AS value
+                    FROM (%s) AS t ORDER BY key, value) AS t) AS t
+                ORDER BY key, value
+                """
                         .formatted(
                                 READABLE_VALUE,
                                 BYTES_PER_ROW,
@@ -192,13 +193,12 @@ final class CatalogQuery {
                                 rules.stream()
                                         .filter(it -> source.containsKey(it.catalog()))
                                         .filter(it -> side.containsKey(it.catalog()))
-                                        .map(
-                                                rule ->
-                                                        select(
-                                                                rule,
-                                                                Objects.requireNonNull(
-                                                                        side.get(rule.catalog())),
-                                                                hidesOids))
+                                        .map(rule ->
+                                                select(
+                                                        rule,
+                                                        Objects.requireNonNull(
+                                                                side.get(rule.catalog())),
+                                                        hidesOids))
                                         .collect(Collectors.joining(" UNION ALL ")));
     }
 
@@ -207,10 +207,8 @@ final class CatalogQuery {
         Set<String> names = present.stream().map(CatalogColumn::name).collect(Collectors.toSet());
         String values =
                 source.getOrDefault(rule.catalog(), List.of()).stream()
-                        .filter(
-                                it ->
-                                        !it.name().matches(rule.omitted())
-                                                && names.contains(it.name()))
+                        .filter(it ->
+                                !it.name().matches(rule.omitted()) && names.contains(it.name()))
                         .map(it -> "'%s', %s".formatted(it.name(), value(it)))
                         .collect(Collectors.joining(", "));
         return """
@@ -264,7 +262,8 @@ final class CatalogQuery {
         return """
         ARRAY(SELECT row(grantee::regrole, grantor::regrole, privilege_type, is_grantable)::text COLLATE "C"
             FROM aclexplode(CASE WHEN cardinality(%s) > 0 THEN %1$s END)
-            WHERE pg_get_userbyid(grantee) NOT IN %s AND (%b OR privilege_type <> 'MAINTAIN') ORDER BY 1)"""
+            WHERE pg_get_userbyid(grantee) NOT IN %s AND (%b OR privilege_type <> 'MAINTAIN') ORDER BY 1)\
+        """
                 .formatted(list, ownRoles, major >= FIRST_WITH_MAINTAIN);
     }
 }

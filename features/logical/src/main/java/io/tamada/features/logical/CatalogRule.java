@@ -130,16 +130,12 @@ record CatalogRule(
                                 ? "|consrc|protransform|relam|stxndistinct|stxdependencies|stxkind"
                                 : "");
         return ofUsers(major).stream()
-                .filter(
-                        rule ->
-                                !rule.catalog()
-                                        .matches(
-                                                "pg_(default_acl|publication.*|user_mapping|event_trigger|extension|seclabel|database)"))
-                .map(
-                        rule ->
-                                rule.catalog().equals("pg_policy")
-                                        ? policies("x.polroles = '{0}'")
-                                        : rule)
+                .filter(rule ->
+                        !rule.catalog()
+                                .matches(
+                                        "pg_(default_acl|publication.*|user_mapping|event_trigger|extension|seclabel|database)"))
+                .map(rule ->
+                        rule.catalog().equals("pg_policy") ? policies("x.polroles = '{0}'") : rule)
                 .map(rule -> rule.without(omitted))
                 .toList();
     }
@@ -202,7 +198,8 @@ record CatalogRule(
                             WHEN x.classid = 'pg_type'::regclass THEN x.deptype = 'e' AND NOT EXISTS (
                                 SELECT FROM pg_depend WHERE classid = x.classid AND objid = x.objid AND deptype = 'i')
                             WHEN x.deptype IN ('e', 'x') THEN true
-                            ELSE x.classid = 'pg_class'::regclass AND x.refobjsubid > 0 AND x.objid IN (SELECT seqrelid FROM pg_sequence) END""",
+                            ELSE x.classid = 'pg_class'::regclass AND x.refobjsubid > 0 AND x.objid IN (SELECT seqrelid FROM pg_sequence) END\
+                        """,
                         ".*",
                         ""),
                 // The databases that initdb creates matter only if they have tables.
@@ -212,13 +209,15 @@ record CatalogRule(
                         "'encoding or locale'",
                         """
                         x.datname = current_database() AND (x.datname NOT IN ('postgres', 'template1') OR EXISTS (
-                            SELECT FROM pg_tables WHERE schemaname !~ '^(pg_|information_schema$|tamada_)'))""",
+                            SELECT FROM pg_tables WHERE schemaname !~ '^(pg_|information_schema$|tamada_)'))\
+                        """,
                         ".*",
                         """
                         'encoding', x.encoding, 'locale', lower(translate(x.datcollate || ' ' || x.datctype, '-', '')),
                         'provider', coalesce(to_jsonb(x) ->> 'datlocprovider', 'c'), 'rules', to_jsonb(x) ->> 'daticurules',
                         CASE to_jsonb(x) ->> 'datlocprovider' WHEN 'i' THEN 'ICU locale' ELSE 'provider locale' END,
-                        coalesce(to_jsonb(x) ->> 'datlocale', to_jsonb(x) ->> 'daticulocale')"""));
+                        coalesce(to_jsonb(x) ->> 'datlocale', to_jsonb(x) ->> 'daticulocale')\
+                        """));
         return rules;
     }
 
@@ -232,7 +231,8 @@ record CatalogRule(
                 """
                 %s < (SELECT max(oid) FROM pg_rewrite WHERE oid < 16384) AND %s
                     AND x.xmin::text::bigint > (SELECT xmin::text::bigint FROM pg_rewrite WHERE oid < 16384 ORDER BY oid DESC LIMIT 1)
-                    AND to_regnamespace('information_schema')::oid < 16384"""
+                    AND to_regnamespace('information_schema')::oid < 16384\
+                """
                         .formatted(oid, condition),
                 ".*",
                 "");
@@ -245,7 +245,8 @@ record CatalogRule(
                 ARRAY(SELECT grantee::regrole || ' ' || privilege_type COLLATE "C"
                     FROM (SELECT * FROM aclexplode(x.%s) UNION ALL SELECT * FROM aclexplode(coalesce(
                         (SELECT initprivs FROM pg_init_privs WHERE classoid = x.tableoid AND objoid = x.oid AND objsubid = 0), %s))) AS a
-                    WHERE grantee <> 10 AND privilege_type <> 'MAINTAIN' GROUP BY 1 HAVING count(*) = 1 ORDER BY 1)"""
+                    WHERE grantee <> 10 AND privilege_type <> 'MAINTAIN' GROUP BY 1 HAVING count(*) = 1 ORDER BY 1)\
+                """
                         .formatted(acl, standard);
         return of(catalog)
                 .where(
@@ -279,7 +280,8 @@ record CatalogRule(
                                 'TOAST options', ARRAY(SELECT unnest(reloptions) FROM pg_class WHERE oid = x.reltoastrelid ORDER BY 1),
                                 'order of the columns', ARRAY(SELECT attname FROM pg_attribute
                                     WHERE attrelid = x.oid AND attnum > 0 AND NOT attisdropped AND x.relkind NOT IN ('i', 'I') ORDER BY attnum),
-                                'query expression', CASE WHEN x.relkind IN ('v', 'm') THEN pg_get_viewdef(x.oid) END"""),
+                                'query expression', CASE WHEN x.relkind IN ('v', 'm') THEN pg_get_viewdef(x.oid) END\
+                                """),
                 partOf("pg_class", "pg_attribute", "attrelid", "'column ' || x.attname")
                         .only(
                                 "x.attnum > 0 AND NOT x.attisdropped AND x.attrelid NOT IN (SELECT indexrelid FROM pg_index)")
@@ -292,7 +294,8 @@ record CatalogRule(
                                     WHERE (classid, refclassid, refobjid, refobjsubid, deptype) = ('pg_class'::regclass, 'pg_class'::regclass, x.attrelid, x.attnum, 'i')
                                         AND objid IN (SELECT seqrelid FROM pg_sequence)) END,
                                 'statistics target', nullif(x.attstattarget, -1),
-                                'default expression', (SELECT %s FROM pg_attrdef WHERE adrelid = x.attrelid AND adnum = x.attnum)"""
+                                'default expression', (SELECT %s FROM pg_attrdef WHERE adrelid = x.attrelid AND adnum = x.attnum)\
+                                """
                                         .formatted(query("adbin", "adrelid"))),
                 partOf("pg_class", "pg_index", "indexrelid", "'definition'")
                         .only("x.indexrelid::regclass::text !~ '_cc(new|old)[0-9]*\"{0,1}$'")
@@ -303,7 +306,8 @@ record CatalogRule(
                                     x.indrelid::regclass) FROM generate_series(1, x.indnatts) AS n),
                                 'options', ARRAY(SELECT row(nullif(attstattarget, -1), ARRAY(SELECT o FROM unnest(attoptions) AS o WHERE o !~ '^pg_attver='))::text
                                     FROM pg_attribute WHERE attrelid = x.indexrelid ORDER BY attnum),
-                                'predicate expression', %s"""
+                                'predicate expression', %s\
+                                """
                                         .formatted(query("x.indpred", "x.indrelid"))),
                 // The server names the constraints that it derives from a foreign key. NOT NULL has
                 // been a constraint of its own since 17 for domains, and since 18 for tables.
@@ -319,7 +323,8 @@ record CatalogRule(
                                 'definition', CASE WHEN x.contype NOT IN ('c', 'x') THEN pg_get_constraintdef(x.oid) END,
                                 'disabled triggers', EXISTS (SELECT FROM pg_trigger WHERE tgconstraint = x.oid AND tgenabled <> 'O'),
                                 'check expression', CASE WHEN x.contypid = 0 THEN %s ELSE 'SELECT (' || pg_get_expr(x.conbin, 0) || ') AS e FROM (SELECT NULL::'
-                                    || (SELECT format_type(typbasetype, typtypmod) FROM pg_type WHERE oid = x.contypid) || ' AS value) AS t' END"""
+                                    || (SELECT format_type(typbasetype, typtypmod) FROM pg_type WHERE oid = x.contypid) || ' AS value) AS t' END\
+                                """
                                         .formatted(query("x.conbin", "x.conrelid"))),
                 of("pg_trigger")
                         .only("x.tgname !~ '^(RI|PK|Unique)_ConstraintTrigger_'")
@@ -327,7 +332,8 @@ record CatalogRule(
                         .with(
                                 """
                                 'columns', %s, 'condition expression', CASE WHEN x.tgqual IS NOT NULL THEN format('SELECT (%%s) AS e FROM %%s AS old, %%2$s AS new',
-                                    substring(pg_get_triggerdef(x.oid) FROM ' WHEN [(](.*)[)] EXECUTE (?:FUNCTION|PROCEDURE) '), x.tgrelid::regclass) END"""
+                                    substring(pg_get_triggerdef(x.oid) FROM ' WHEN [(](.*)[)] EXECUTE (?:FUNCTION|PROCEDURE) '), x.tgrelid::regclass) END\
+                                """
                                         .formatted(columnNames("x.tgattr", "x.tgrelid"))),
                 of("pg_rewrite")
                         .only("x.rulename <> '_RETURN'")
@@ -340,7 +346,8 @@ record CatalogRule(
                                 """
                                 'statistics target', nullif(to_jsonb(x) ->> 'stxstattarget', '-1'), 'columns', %s,
                                 'key expression', (SELECT 'SELECT ' || string_agg(format('%%s AS c%%s', e, n), ', ' ORDER BY n) || ' FROM ' || x.stxrelid::regclass
-                                    FROM unnest(%s) WITH ORDINALITY AS u (e, n))"""
+                                    FROM unnest(%s) WITH ORDINALITY AS u (e, n))\
+                                """
                                         .formatted(
                                                 columnNames("x.stxkeys", "x.stxrelid"),
                                                 major < 14

@@ -34,11 +34,8 @@ public record CopyDifference(String name, String text) {
                                             : differences.size() + " objects",
                                     differences.stream()
                                             .limit(MAX_QUOTED)
-                                            .map(
-                                                    it ->
-                                                            "\"%s\": %s."
-                                                                    .formatted(
-                                                                            it.name(), it.text()))
+                                            .map(it ->
+                                                    "\"%s\": %s.".formatted(it.name(), it.text()))
                                             .collect(Collectors.joining(" "))));
         }
     }

@@ -51,7 +51,8 @@ public final class CopyRelaxation {
             """
             UPDATE pg_class SET relchecks = 0 WHERE oid IN (SELECT oid FROM (%s) AS t) AND oid IN (
                 SELECT conrelid FROM pg_constraint WHERE contype = 'c' AND (NOT convalidated OR conbin::text ~ 'FUNCEXPR|SQLVALUEFUNCTION'));
-            %s AND NOT convalidated"""
+            %s AND NOT convalidated\
+            """
                     .formatted(CopiedTables.ALL, RestoreGuard.DISABLE_DOMAIN_CHECKS);
 
     private static final String ENABLE_CHECKS =
@@ -156,7 +157,8 @@ public final class CopyRelaxation {
                     FOR t IN SELECT oid, relowner FROM unnest('{%s}'::oid[]) AS oid JOIN pg_class USING (oid) LOOP
                         EXECUTE format('%s %s ON %%s %s %%s', t.oid::regclass, t.relowner::regrole);
                     END LOOP;
-                END $$"""
+                END $$\
+                """
                         .formatted(
                                 tables,
                                 restore ? "REVOKE" : "GRANT",

@@ -38,7 +38,8 @@ public record CopyScope(
                 : """
                 c.relnamespace IN (SELECT oid FROM pg_namespace WHERE %s)
                   AND (c.oid IN (SELECT unnest(extconfig) FROM pg_extension WHERE extname::text = ANY (%s))
-                    OR NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))"""
+                    OR NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))\
+                """
                         .formatted(schemas(), array(extensions));
     }
 

@@ -20,40 +20,40 @@ public final class DdlBlock {
     /// only in the target, and `grants` only in the source.
     private static String objects(String exemptRole, long refreshLock) {
         return """
-            BEGIN;
-            %s;
-            CREATE TABLE tamada_changeover.grants (name text PRIMARY KEY, former_value text NOT NULL);
-            CREATE FUNCTION tamada_changeover.block_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-            DECLARE
-                stack text;
-            BEGIN
-                IF tg_tag = 'REINDEX' OR (session_user = %s AND current_setting('application_name') = 'tamada') THEN
-                    RETURN;
-                ELSIF tg_tag = 'REFRESH MATERIALIZED VIEW' THEN
-                    PERFORM WHERE tg_event = 'ddl_command_start' AND NOT pg_try_advisory_xact_lock_shared(%d);
-                ELSIF tg_event = 'ddl_command_start' THEN
-                    GET DIAGNOSTICS stack = PG_CONTEXT;
-                    PERFORM WHERE tg_tag ~ 'SUBSCRIPTION'
-                        OR (tg_tag IN ('CREATE INDEX', 'DROP INDEX', 'ALTER TABLE') AND strpos(stack, chr(10)) = 0
-                            AND current_query() COLLATE "C" ~* '[[:<:]]concurrently[[:>:]]');
-                ELSIF tg_event = 'sql_drop' THEN
-                    PERFORM FROM pg_event_trigger_dropped_objects() WHERE original AND NOT is_temporary;
-                ELSE
-                    PERFORM FROM pg_event_trigger_ddl_commands() WHERE schema_name IS DISTINCT FROM 'pg_temp';
-                END IF;
-                IF FOUND THEN
-                    RAISE EXCEPTION '%% is not allowed while the cluster is upgraded by changeover', tg_tag
-                        USING ERRCODE = 'object_in_use', HINT = 'See tamada operation list.';
-                END IF;
-            END $$;
-            CREATE EVENT TRIGGER tamada_changeover_start ON ddl_command_start EXECUTE FUNCTION tamada_changeover.block_ddl();
-            CREATE EVENT TRIGGER tamada_changeover_ddl ON ddl_command_end EXECUTE FUNCTION tamada_changeover.block_ddl();
-            CREATE EVENT TRIGGER tamada_changeover_drop ON sql_drop EXECUTE FUNCTION tamada_changeover.block_ddl();
-            ALTER EVENT TRIGGER tamada_changeover_start ENABLE ALWAYS;
-            ALTER EVENT TRIGGER tamada_changeover_ddl ENABLE ALWAYS;
-            ALTER EVENT TRIGGER tamada_changeover_drop ENABLE ALWAYS;
-            COMMIT
-            """
+        BEGIN;
+        %s;
+        CREATE TABLE tamada_changeover.grants (name text PRIMARY KEY, former_value text NOT NULL);
+        CREATE FUNCTION tamada_changeover.block_ddl() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+        DECLARE
+            stack text;
+        BEGIN
+            IF tg_tag = 'REINDEX' OR (session_user = %s AND current_setting('application_name') = 'tamada') THEN
+                RETURN;
+            ELSIF tg_tag = 'REFRESH MATERIALIZED VIEW' THEN
+                PERFORM WHERE tg_event = 'ddl_command_start' AND NOT pg_try_advisory_xact_lock_shared(%d);
+            ELSIF tg_event = 'ddl_command_start' THEN
+                GET DIAGNOSTICS stack = PG_CONTEXT;
+                PERFORM WHERE tg_tag ~ 'SUBSCRIPTION'
+                    OR (tg_tag IN ('CREATE INDEX', 'DROP INDEX', 'ALTER TABLE') AND strpos(stack, chr(10)) = 0
+                        AND current_query() COLLATE "C" ~* '[[:<:]]concurrently[[:>:]]');
+            ELSIF tg_event = 'sql_drop' THEN
+                PERFORM FROM pg_event_trigger_dropped_objects() WHERE original AND NOT is_temporary;
+            ELSE
+                PERFORM FROM pg_event_trigger_ddl_commands() WHERE schema_name IS DISTINCT FROM 'pg_temp';
+            END IF;
+            IF FOUND THEN
+                RAISE EXCEPTION '%% is not allowed while the cluster is upgraded by changeover', tg_tag
+                    USING ERRCODE = 'object_in_use', HINT = 'See tamada operation list.';
+            END IF;
+        END $$;
+        CREATE EVENT TRIGGER tamada_changeover_start ON ddl_command_start EXECUTE FUNCTION tamada_changeover.block_ddl();
+        CREATE EVENT TRIGGER tamada_changeover_ddl ON ddl_command_end EXECUTE FUNCTION tamada_changeover.block_ddl();
+        CREATE EVENT TRIGGER tamada_changeover_drop ON sql_drop EXECUTE FUNCTION tamada_changeover.block_ddl();
+        ALTER EVENT TRIGGER tamada_changeover_start ENABLE ALWAYS;
+        ALTER EVENT TRIGGER tamada_changeover_ddl ENABLE ALWAYS;
+        ALTER EVENT TRIGGER tamada_changeover_drop ENABLE ALWAYS;
+        COMMIT
+        """
                 .formatted(CopyProgress.CHANGEOVER.definition(), exemptRole, refreshLock);
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.features.logical;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlRow;
 import io.tamada.postgres.sql.SqlSession;
@@ -20,6 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Compares all objects in the catalogs of the source with those of the target. Both lists are read
 /// in small batches, so their size does not matter.
@@ -170,20 +170,20 @@ public final class DefinitionComparison {
         JsonNode before = ApiJson.parse(expected.text(4));
         JsonNode after = ApiJson.parse(actual.text(4));
         NavigableSet<String> aspects = new TreeSet<>();
-        Stream.of(before, after).forEach(it -> it.fieldNames().forEachRemaining(aspects::add));
+        Stream.of(before, after).forEach(it -> it.propertyNames().forEach(aspects::add));
         List<String> changed = new ArrayList<>();
         for (String aspect : aspects) {
             JsonNode one = before.path(aspect);
             JsonNode other = after.path(aspect);
             if (!ObjectSpelling.isSame(aspect, one, other)
-                    && !(one.isTextual()
-                            && other.isTextual()
+                    && !(one.isString()
+                            && other.isString()
                             && RestatedDefinition.isSame(
                                     target,
                                     aspect,
                                     actual.text(5),
-                                    one.asText(),
-                                    other.asText()))) {
+                                    one.asString(""),
+                                    other.asString("")))) {
                 changed.add(
                         aspect.replaceFirst("^\\w+owner$|^datdba$", "owner")
                                 .replaceFirst("^\\w+acl$", "privileges")

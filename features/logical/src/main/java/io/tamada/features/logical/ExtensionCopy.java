@@ -41,14 +41,14 @@ public record ExtensionCopy(DatabasePair pair) {
     /// @param owner a literal with the quoted name of a role.
     public static String newOwner(String extension, String owner) {
         return """
-            BEGIN;
-            UPDATE pg_extension SET extowner = %2$s::regrole WHERE extname = %1$s;
-            DELETE FROM pg_shdepend USING pg_extension AS e, pg_database AS d
-            WHERE (dbid, classid, objid, deptype) = (d.oid, e.tableoid, e.oid, 'o') AND extname = %1$s AND datname = current_database();
-            INSERT INTO pg_shdepend SELECT d.oid, e.tableoid, e.oid, 0, 'pg_authid'::regclass, extowner, 'o' FROM pg_extension AS e, pg_database AS d
-            WHERE extname = %1$s AND datname = current_database() AND extowner <> 10;
-            COMMIT
-            """
+        BEGIN;
+        UPDATE pg_extension SET extowner = %2$s::regrole WHERE extname = %1$s;
+        DELETE FROM pg_shdepend USING pg_extension AS e, pg_database AS d
+        WHERE (dbid, classid, objid, deptype) = (d.oid, e.tableoid, e.oid, 'o') AND extname = %1$s AND datname = current_database();
+        INSERT INTO pg_shdepend SELECT d.oid, e.tableoid, e.oid, 0, 'pg_authid'::regclass, extowner, 'o' FROM pg_extension AS e, pg_database AS d
+        WHERE extname = %1$s AND datname = current_database() AND extowner <> 10;
+        COMMIT
+        """
                 .formatted(extension, owner);
     }
 

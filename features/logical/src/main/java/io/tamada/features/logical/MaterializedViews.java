@@ -131,13 +131,12 @@ public record MaterializedViews(DatabasePair pair) {
                                 "TimeZone",
                                 pair.scope().timeZone())
                         : OwnerSettings.of(pair.source(), owner))
-                .forEach(
-                        (name, value) ->
-                                statements.add(
-                                        "SELECT pg_catalog.set_config(%s, %s, true)"
-                                                .formatted(
-                                                        SqlSession.literal(name),
-                                                        SqlSession.literal(value))));
+                .forEach((name, value) ->
+                        statements.add(
+                                "SELECT pg_catalog.set_config(%s, %s, true)"
+                                        .formatted(
+                                                SqlSession.literal(name),
+                                                SqlSession.literal(value))));
         Collections.addAll(
                 statements,
                 "REFRESH MATERIALIZED VIEW " + view,

@@ -53,13 +53,13 @@ public final class MeaningSettings {
     /// agent's own sessions override some of them.
     private static String serverQuery(List<String> names) {
         return """
-            SELECT lower(name), coalesce(
-                (SELECT option_value FROM pg_db_role_setting, pg_options_to_table(setconfig) WHERE (setdatabase, setrole) = (0, 0) AND lower(option_name) = lower(s.name)),
-                CASE WHEN source IN ('client', 'session', 'database', 'user', 'database user')
-                    THEN coalesce((SELECT f.setting FROM pg_file_settings AS f WHERE lower(f.name) = lower(s.name) AND applied), boot_val)
-                    ELSE current_setting(name) END, '')
-            FROM pg_settings AS s WHERE lower(name) = ANY (%s)
-            """
+        SELECT lower(name), coalesce(
+            (SELECT option_value FROM pg_db_role_setting, pg_options_to_table(setconfig) WHERE (setdatabase, setrole) = (0, 0) AND lower(option_name) = lower(s.name)),
+            CASE WHEN source IN ('client', 'session', 'database', 'user', 'database user')
+                THEN coalesce((SELECT f.setting FROM pg_file_settings AS f WHERE lower(f.name) = lower(s.name) AND applied), boot_val)
+                ELSE current_setting(name) END, '')
+        FROM pg_settings AS s WHERE lower(name) = ANY (%s)
+        """
                 .formatted(CopyScope.array(names));
     }
 
@@ -90,12 +90,8 @@ public final class MeaningSettings {
             Map<String, String> source, Map<String, String> target) {
         Map<String, String> values = new TreeMap<>(source);
         values.entrySet()
-                .removeIf(
-                        it ->
-                                isSame(
-                                        it.getKey(),
-                                        it.getValue(),
-                                        target.getOrDefault(it.getKey(), "")));
+                .removeIf(it ->
+                        isSame(it.getKey(), it.getValue(), target.getOrDefault(it.getKey(), "")));
         return values;
     }
 
@@ -109,11 +105,10 @@ public final class MeaningSettings {
     public static List<CopyDifference> compareServers(
             SqlSession source, SqlSession target, AcceptedDifferences accepted) throws SqlFailure {
         return differingServers(source, target).entrySet().stream()
-                .map(
-                        it ->
-                                new CopyDifference(
-                                        "setting " + it.getKey(),
-                                        "is '%s' only in the source".formatted(it.getValue())))
+                .map(it ->
+                        new CopyDifference(
+                                "setting " + it.getKey(),
+                                "is '%s' only in the source".formatted(it.getValue())))
                 .filter(it -> !accepted.has(it.name()))
                 .toList();
     }

@@ -1,12 +1,12 @@
 package io.tamada.features.logical;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
 
 /// Compares names that different versions have printed. A later version has more keywords, which it
 /// quotes in a name, and which it prints without a schema in a type such as `json`.
@@ -40,8 +40,8 @@ final class ObjectSpelling {
             return IntStream.range(0, one.size())
                     .allMatch(i -> isSame(aspect, one.get(i), other.get(i)));
         }
-        return one.isTextual()
-                && other.isTextual()
-                && plain(one.asText()).equals(plain(other.asText()));
+        return one.isString()
+                && other.isString()
+                && plain(one.asString("")).equals(plain(other.asString("")));
     }
 }

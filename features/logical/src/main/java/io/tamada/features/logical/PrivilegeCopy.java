@@ -19,22 +19,22 @@ final class PrivilegeCopy {
     /// for an object that has none.
     private static String query(boolean hasMaintain) {
         return """
-            WITH members AS (SELECT classid, objid FROM pg_depend WHERE deptype = 'e' AND objid >= 16384),
-            objects (name, owner, acl) AS (
-                SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE ' ELSE 'TABLE ' END || oid::regclass, relowner,
-                    coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner))
-                FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
-                    AND ((tableoid, oid) IN (TABLE members) OR relnamespace = to_regnamespace('information_schema'))
-                UNION ALL SELECT 'ROUTINE ' || oid::regprocedure, proowner, coalesce(proacl, acldefault('f', proowner))
-                FROM pg_proc WHERE (tableoid, oid) IN (TABLE members)
-                UNION ALL SELECT 'TYPE ' || oid::regtype, typowner, coalesce(typacl, acldefault('T', typowner))
-                FROM pg_type WHERE (tableoid, oid) IN (TABLE members)
-                UNION ALL SELECT 'SCHEMA ' || oid::regnamespace, nspowner, coalesce(nspacl, acldefault('n', nspowner))
-                FROM pg_namespace WHERE (tableoid, oid) IN (TABLE members) OR nspname = 'information_schema')
-            SELECT name, privilege_type, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'), coalesce(nullif(grantor, owner)::regrole::text, 'NONE'), is_grantable
-            FROM objects LEFT JOIN aclexplode(CASE WHEN cardinality(acl) > 0 THEN acl END) WITH ORDINALITY ON %b OR privilege_type <> 'MAINTAIN'
-            ORDER BY name, ordinality
-            """
+        WITH members AS (SELECT classid, objid FROM pg_depend WHERE deptype = 'e' AND objid >= 16384),
+        objects (name, owner, acl) AS (
+            SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE ' ELSE 'TABLE ' END || oid::regclass, relowner,
+                coalesce(relacl, acldefault(CASE relkind WHEN 'S' THEN 's' ELSE 'r' END::"char", relowner))
+            FROM pg_class WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
+                AND ((tableoid, oid) IN (TABLE members) OR relnamespace = to_regnamespace('information_schema'))
+            UNION ALL SELECT 'ROUTINE ' || oid::regprocedure, proowner, coalesce(proacl, acldefault('f', proowner))
+            FROM pg_proc WHERE (tableoid, oid) IN (TABLE members)
+            UNION ALL SELECT 'TYPE ' || oid::regtype, typowner, coalesce(typacl, acldefault('T', typowner))
+            FROM pg_type WHERE (tableoid, oid) IN (TABLE members)
+            UNION ALL SELECT 'SCHEMA ' || oid::regnamespace, nspowner, coalesce(nspacl, acldefault('n', nspowner))
+            FROM pg_namespace WHERE (tableoid, oid) IN (TABLE members) OR nspname = 'information_schema')
+        SELECT name, privilege_type, coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'), coalesce(nullif(grantor, owner)::regrole::text, 'NONE'), is_grantable
+        FROM objects LEFT JOIN aclexplode(CASE WHEN cardinality(acl) > 0 THEN acl END) WITH ORDINALITY ON %b OR privilege_type <> 'MAINTAIN'
+        ORDER BY name, ordinality
+        """
                 .formatted(hasMaintain);
     }
 
@@ -62,15 +62,14 @@ final class PrivilegeCopy {
         Map<String, Set<GrantedPrivilege>> present = read(pair.target(), query);
         var statements = new StringBuilder();
         read(pair.source(), query)
-                .forEach(
-                        (object, expected) -> {
-                            Set<GrantedPrivilege> found = present.getOrDefault(object, expected);
-                            if (!found.equals(expected)) {
-                                found.removeAll(expected);
-                                found.forEach(it -> statements.append(it.revocation(object)));
-                                expected.forEach(it -> statements.append(it.grant(object)));
-                            }
-                        });
+                .forEach((object, expected) -> {
+                    Set<GrantedPrivilege> found = present.getOrDefault(object, expected);
+                    if (!found.equals(expected)) {
+                        found.removeAll(expected);
+                        found.forEach(it -> statements.append(it.revocation(object)));
+                        expected.forEach(it -> statements.append(it.grant(object)));
+                    }
+                });
         return statements.toString();
     }
 

@@ -43,14 +43,14 @@ final class RelationReader {
     /// role. The view still reads all rows, whatever the privileges and policies of the table are.
     private static String asOwner(String query, TableOwner owner) {
         return """
-            BEGIN;
-            CREATE TEMPORARY VIEW tamada_read (result) AS %1$s;
-            GRANT SELECT ON pg_temp.tamada_read TO %2$s;
-            CREATE FUNCTION pg_temp.tamada_read() RETURNS SETOF text LANGUAGE plpgsql SECURITY DEFINER
-                AS 'BEGIN RETURN QUERY SELECT result::pg_catalog.text FROM pg_temp.tamada_read; END';
-            ALTER FUNCTION pg_temp.tamada_read() OWNER TO %2$s;
-            SELECT set_config('search_path', %3$s, true)
-            """
+        BEGIN;
+        CREATE TEMPORARY VIEW tamada_read (result) AS %1$s;
+        GRANT SELECT ON pg_temp.tamada_read TO %2$s;
+        CREATE FUNCTION pg_temp.tamada_read() RETURNS SETOF text LANGUAGE plpgsql SECURITY DEFINER
+            AS 'BEGIN RETURN QUERY SELECT result::pg_catalog.text FROM pg_temp.tamada_read; END';
+        ALTER FUNCTION pg_temp.tamada_read() OWNER TO %2$s;
+        SELECT set_config('search_path', %3$s, true)
+        """
                 .formatted(
                         query,
                         SqlSession.identifier(owner.role()),

@@ -28,7 +28,8 @@ public final class RestoreGuard {
                 WHEN t.typcategory IN ('A', 'R') THEN '{}'
                 WHEN t.typcategory = 'D' THEN '2000-01-01 00:00'
                 WHEN t.typcategory = 'I' THEN '::'
-                ELSE (SELECT min(enumlabel::text) FROM pg_enum WHERE enumtypid IN (t.oid, t.typbasetype)) END""";
+                ELSE (SELECT min(enumlabel::text) FROM pg_enum WHERE enumtypid IN (t.oid, t.typbasetype)) END\
+            """;
 
     /// The substitute for the body of a function with the result type `t`. It returns null, except
     /// for a partition key, which the server rejects if it turns into a constant. It names
@@ -47,7 +48,8 @@ public final class RestoreGuard {
                             WHEN t.typnotnull OR (SELECT typtype FROM pg_type WHERE oid = t.typbasetype) = 'd' THEN 'RETURN (SELECT NULL::%%3$s.%%4$I WHERE false);'
                             ELSE 'RETURN NULL::pg_catalog.record;' END || ' END',
                     coalesce('$' || coalesce(array_position(proargmodes, 'o'), array_position(proargmodes, 'b')) || ' :=', 'RETURN'),
-                    %s, t.typnamespace::regnamespace, t.typname) END"""
+                    %s, t.typnamespace::regnamespace, t.typname) END\
+            """
                     .formatted(SAMPLE);
 
     /// Protects the database in which it runs, and every database that is later created from it.

@@ -291,14 +291,13 @@ public record RowComparison(DatabasePair pair, Consumer<String> onTable) {
         SqlSession target = pair.target();
         try (var tasks = new CopyTasks<RowChecksum>()) {
             Future<RowChecksum> expected =
-                    tasks.start(
-                            () -> {
-                                try {
-                                    return contents.checksum(source);
-                                } finally {
-                                    source.execute("ROLLBACK");
-                                }
-                            });
+                    tasks.start(() -> {
+                        try {
+                            return contents.checksum(source);
+                        } finally {
+                            source.execute("ROLLBACK");
+                        }
+                    });
             Future<RowChecksum> found = tasks.start(() -> contents.checksum(target));
             while (!CopyTasks.endsWithin(expected, WATCH_INTERVAL)) {
                 if (isWanted(table, watcher)) {

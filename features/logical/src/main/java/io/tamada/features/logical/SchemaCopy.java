@@ -107,14 +107,13 @@ public final class SchemaCopy {
             }
         }
         list("--create");
-        forEachEntry(
-                entry -> {
-                    if (rest(entry)
-                            .matches(
-                                    "(?s)(DATABASE( PROPERTIES)? -|(ACL|COMMENT|SECURITY LABEL) - DATABASE) .*")) {
-                        add(entry);
-                    }
-                });
+        forEachEntry(entry -> {
+            if (rest(entry)
+                    .matches(
+                            "(?s)(DATABASE( PROPERTIES)? -|(ACL|COMMENT|SECURITY LABEL) - DATABASE) .*")) {
+                add(entry);
+            }
+        });
         flush("--create");
         execute(MAINTENANCE);
     }
@@ -124,18 +123,16 @@ public final class SchemaCopy {
         // An interrupted attempt can have left the guard in a database of initdb.
         pair.target().execute(RestoreGuard.REMOVAL);
         var extensions = new ExtensionCopy(pair);
-        forEachEntry(
-                entry -> {
-                    if (rest(entry).startsWith("SCHEMA ")) {
-                        add(entry);
-                    }
-                });
-        forEachEntry(
-                entry -> {
-                    if (rest(entry).startsWith("EXTENSION ")) {
-                        append(extensions.creation(oid(entry)));
-                    }
-                });
+        forEachEntry(entry -> {
+            if (rest(entry).startsWith("SCHEMA ")) {
+                add(entry);
+            }
+        });
+        forEachEntry(entry -> {
+            if (rest(entry).startsWith("EXTENSION ")) {
+                append(extensions.creation(oid(entry)));
+            }
+        });
         execute(pair.name());
         extensions.restoreOwners();
         pair.target().execute(RestoreGuard.INSTALLATION);
@@ -148,21 +145,19 @@ public final class SchemaCopy {
             append(statement);
         }
         ExtensionCopy.AddedTables added = extensions.addedTables();
-        forEachEntry(
-                entry -> {
-                    String rest = rest(entry);
-                    if (!hasRelations
-                            && rest.matches("(?s)(TABLE|SEQUENCE|(MATERIALIZED )?VIEW) .*")) {
-                        hasRelations = true;
-                        append(added.creation());
-                    }
-                    if (!rest.matches("(?s)(SCHEMA|EXTENSION) .*")) {
-                        add(entry);
-                    }
-                    if (rest.startsWith("FUNCTION ")) {
-                        append(paths.getOrDefault(oid(entry), ""));
-                    }
-                });
+        forEachEntry(entry -> {
+            String rest = rest(entry);
+            if (!hasRelations && rest.matches("(?s)(TABLE|SEQUENCE|(MATERIALIZED )?VIEW) .*")) {
+                hasRelations = true;
+                append(added.creation());
+            }
+            if (!rest.matches("(?s)(SCHEMA|EXTENSION) .*")) {
+                add(entry);
+            }
+            if (rest.startsWith("FUNCTION ")) {
+                append(paths.getOrDefault(oid(entry), ""));
+            }
+        });
         append((hasRelations ? "" : added.creation()) + added.completion());
         append(String.join("\n", pair.source().column(SEQUENCE_TYPES)));
         if (CopiedTables.major(pair.target()) < FIRST_WITH_MULTIRANGE_OWNERS) {

@@ -31,10 +31,9 @@ public final class SequenceCopy {
     private static List<String> values(SqlSession session, List<String> names) throws SqlFailure {
         return session.column(
                 IntStream.range(0, names.size())
-                        .mapToObj(
-                                i ->
-                                        "SELECT format('%%L, %%L', last_value, is_called), %d FROM %s"
-                                                .formatted(i, names.get(i)))
+                        .mapToObj(i ->
+                                "SELECT format('%%L, %%L', last_value, is_called), %d FROM %s"
+                                        .formatted(i, names.get(i)))
                         .collect(Collectors.joining(" UNION ALL ", "", " ORDER BY 2")));
     }
 
@@ -53,12 +52,11 @@ public final class SequenceCopy {
         pair.target()
                 .execute(
                         IntStream.range(0, names.size())
-                                .mapToObj(
-                                        i ->
-                                                "setval(%s, %s)"
-                                                        .formatted(
-                                                                SqlSession.literal(names.get(i)),
-                                                                values.get(i)))
+                                .mapToObj(i ->
+                                        "setval(%s, %s)"
+                                                .formatted(
+                                                        SqlSession.literal(names.get(i)),
+                                                        values.get(i)))
                                 .collect(Collectors.joining(", ", "SELECT ", "")));
     }
 

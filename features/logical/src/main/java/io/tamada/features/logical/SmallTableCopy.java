@@ -67,6 +67,7 @@ public record SmallTableCopy(DatabasePair pair) {
         return rest;
     }
 
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<SmallTable> smallOnes(List<String> names) throws IOException, SqlFailure {
         if (names.isEmpty()) {
             return List.of();
@@ -92,11 +93,11 @@ public record SmallTableCopy(DatabasePair pair) {
     /// Selects the name, the size, the columns, and the columns that can be written.
     private String tablesQuery(List<String> names) {
         return """
-            SELECT name, pg_table_size(t.oid), string_agg(quote_ident(attname), ', ' ORDER BY attname),
-                coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attname) FILTER (WHERE coalesce(to_jsonb(a) ->> 'attgenerated', '') = ''), '')
-            FROM (%s) AS t JOIN pg_attribute AS a ON attrelid = t.oid AND attnum > 0 AND NOT attisdropped
-            WHERE NOT is_member AND name = ANY (%s) GROUP BY name, t.oid ORDER BY 2, 1
-            """
+        SELECT name, pg_table_size(t.oid), string_agg(quote_ident(attname), ', ' ORDER BY attname),
+            coalesce(string_agg(quote_ident(attname), ', ' ORDER BY attname) FILTER (WHERE coalesce(to_jsonb(a) ->> 'attgenerated', '') = ''), '')
+        FROM (%s) AS t JOIN pg_attribute AS a ON attrelid = t.oid AND attnum > 0 AND NOT attisdropped
+        WHERE NOT is_member AND name = ANY (%s) GROUP BY name, t.oid ORDER BY 2, 1
+        """
                 .formatted(CopiedTables.in(pair.scope()), CopyScope.array(names));
     }
 
@@ -117,14 +118,13 @@ public record SmallTableCopy(DatabasePair pair) {
         }
         String query =
                 IntStream.range(0, tables.size())
-                        .mapToObj(
-                                i ->
-                                        "SELECT (%s), %d"
-                                                .formatted(
-                                                        RelationReader.checksumQuery(
-                                                                tables.get(i).name(),
-                                                                tables.get(i).columns()),
-                                                        i))
+                        .mapToObj(i ->
+                                "SELECT (%s), %d"
+                                        .formatted(
+                                                RelationReader.checksumQuery(
+                                                        tables.get(i).name(),
+                                                        tables.get(i).columns()),
+                                                i))
                         .collect(Collectors.joining(" UNION ALL ", "", " ORDER BY 2"));
         SqlSession target = pair.target();
         try (var tasks = new CopyTasks<List<String>>()) {

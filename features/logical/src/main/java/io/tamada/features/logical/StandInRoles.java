@@ -16,7 +16,8 @@ public final class StandInRoles {
     public static final String IS_STAND_IN =
             """
             (shobj_description(r.oid, 'pg_authid') IS NOT DISTINCT FROM '%s' AND NOT r.rolcanlogin
-              AND NOT EXISTS (SELECT FROM pg_auth_members WHERE r.oid IN (roleid, member)))"""
+              AND NOT EXISTS (SELECT FROM pg_auth_members WHERE r.oid IN (roleid, member)))\
+            """
                     .formatted(COMMENT);
 
     /// Drops those to which nothing refers in any database.
@@ -27,7 +28,8 @@ public final class StandInRoles {
                   AND NOT EXISTS (SELECT FROM pg_shdepend WHERE (refclassid, refobjid) = ('pg_authid'::regclass, r.oid)) LOOP
                 EXECUTE format('DROP ROLE IF EXISTS %%I', unused);
               END LOOP;
-            END $$"""
+            END $$\
+            """
                     .formatted(IS_STAND_IN);
 
     private StandInRoles() {}

@@ -29,13 +29,15 @@ final class SubscriberRole {
             SELECT FROM pg_class AS c JOIN pg_index ON indrelid = c.oid JOIN pg_depend ON classid = c.tableoid AND objid = indexrelid
             WHERE relreplident = 'f' AND refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass, 'pg_type'::regclass)
                 AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate AND indisvalid)
-            LIMIT 1""";
+            LIMIT 1\
+            """;
 
     /// Gives back the sequences that [#grants] has taken. A sequence has the owner of its table.
     static final String RETURN_SEQUENCES =
             """
             UPDATE pg_class AS s SET relowner = t.relowner FROM pg_depend JOIN pg_class AS t ON (refclassid, refobjid) = (t.tableoid, t.oid)
-            WHERE (classid, objid) = (s.tableoid, s.oid) AND s.relkind = 'S' AND s.relowner IN (SELECT oid FROM pg_roles WHERE %s)"""
+            WHERE (classid, objid) = (s.tableoid, s.oid) AND s.relkind = 'S' AND s.relowner IN (SELECT oid FROM pg_roles WHERE %s)\
+            """
                     .formatted(IS_SUBSCRIBER);
 
     /// An operator, or the condition of a trigger, can call a built-in function that runs a query.
@@ -52,20 +54,21 @@ final class SubscriberRole {
     /// owner of a sequence can apply `TRUNCATE ... RESTART IDENTITY`.
     private static String grants(String role) {
         return """
-            DO $$ DECLARE statement text; BEGIN
-                FOR statement IN
-                    WITH tables AS (SELECT c.oid, relowner, relnamespace, rolsuper FROM pg_subscription_rel
-                        JOIN pg_class AS c ON c.oid = srrelid JOIN pg_roles AS r ON r.oid = relowner)
-                    SELECT 'GRANT ' || relowner::regrole FROM tables WHERE NOT rolsuper AND relowner <> 'pg_database_owner'::regrole
-                    UNION SELECT 'GRANT USAGE ON SCHEMA ' || relnamespace::regnamespace FROM tables
-                    UNION SELECT 'GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON ' || oid::regclass FROM tables WHERE rolsuper OR relowner = 'pg_database_owner'::regrole
-                    UNION SELECT format('GRANT CONNECT ON DATABASE %%I', current_database())
-                LOOP
-                    EXECUTE statement || ' TO %1$s';
-                END LOOP;
-                UPDATE pg_class AS s SET relowner = '%1$s'::regrole FROM pg_depend JOIN pg_subscription_rel ON refobjid = srrelid
-                WHERE (classid, objid, refclassid) = (s.tableoid, s.oid, s.tableoid) AND relkind = 'S' AND NOT pg_has_role('%1$s', relowner, 'USAGE');
-            END $$"""
+        DO $$ DECLARE statement text; BEGIN
+            FOR statement IN
+                WITH tables AS (SELECT c.oid, relowner, relnamespace, rolsuper FROM pg_subscription_rel
+                    JOIN pg_class AS c ON c.oid = srrelid JOIN pg_roles AS r ON r.oid = relowner)
+                SELECT 'GRANT ' || relowner::regrole FROM tables WHERE NOT rolsuper AND relowner <> 'pg_database_owner'::regrole
+                UNION SELECT 'GRANT USAGE ON SCHEMA ' || relnamespace::regnamespace FROM tables
+                UNION SELECT 'GRANT SELECT, INSERT, UPDATE, DELETE, TRUNCATE ON ' || oid::regclass FROM tables WHERE rolsuper OR relowner = 'pg_database_owner'::regrole
+                UNION SELECT format('GRANT CONNECT ON DATABASE %%I', current_database())
+            LOOP
+                EXECUTE statement || ' TO %1$s';
+            END LOOP;
+            UPDATE pg_class AS s SET relowner = '%1$s'::regrole FROM pg_depend JOIN pg_subscription_rel ON refobjid = srrelid
+            WHERE (classid, objid, refclassid) = (s.tableoid, s.oid, s.tableoid) AND relkind = 'S' AND NOT pg_has_role('%1$s', relowner, 'USAGE');
+        END $$\
+        """
                 .formatted(role);
     }
 
@@ -77,7 +80,8 @@ final class SubscriberRole {
               FOR subscriber IN SELECT rolname FROM pg_roles, pg_database AS d WHERE datname = current_database() AND rolname = 'tamada_subscriber_' || d.oid LOOP
                 EXECUTE format('DROP OWNED BY %1$I; DROP ROLE %1$I', subscriber);
               END LOOP;
-            END $$""";
+            END $$\
+            """;
 
     private final String name;
     private final int major;

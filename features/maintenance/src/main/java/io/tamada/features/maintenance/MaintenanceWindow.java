@@ -106,10 +106,8 @@ record MaintenanceWindow(DayOfWeek day, LocalTime time, Duration duration, ZoneI
     /// Accepts the English name, or at least its first three letters.
     private static @Nullable DayOfWeek parseDay(String text) {
         return Stream.of(DayOfWeek.values())
-                .filter(
-                        day ->
-                                text.length() >= 3
-                                        && day.name().startsWith(text.toUpperCase(Locale.ROOT)))
+                .filter(day ->
+                        text.length() >= 3 && day.name().startsWith(text.toUpperCase(Locale.ROOT)))
                 .findFirst()
                 .orElse(null);
     }

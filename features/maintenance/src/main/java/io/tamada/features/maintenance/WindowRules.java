@@ -62,18 +62,13 @@ final class WindowRules {
         }
         boolean switchesOver =
                 due.stream()
-                        .anyMatch(
-                                it ->
-                                        view.leader() != null
-                                                && view.leader()
-                                                        .name()
-                                                        .value()
-                                                        .equals(it.member()));
+                        .anyMatch(it ->
+                                view.leader() != null
+                                        && view.leader().name().value().equals(it.member()));
         List<String> differing =
-                view.memberNames(
-                        it ->
-                                !it.tags().neverLeads()
-                                        && it.collations().differsFrom(view.leaderCollations()));
+                view.memberNames(it ->
+                        !it.tags().neverLeads()
+                                && it.collations().differsFrom(view.leaderCollations()));
         return switchesOver && !differing.isEmpty()
                 ? "A switchover may change the order of text, because %s has other collation versions than the leader.%s"
                         .formatted(differing.getFirst(), remedy)

@@ -104,10 +104,9 @@ final class WindowScheduler {
         String unreachable =
                 responses.stream()
                         .filter(MemberResponse::isUnavailable)
-                        .map(
-                                it ->
-                                        "The REST API of %s is not responding."
-                                                .formatted(it.member().name()))
+                        .map(it ->
+                                "The REST API of %s is not responding."
+                                        .formatted(it.member().name()))
                         .findFirst()
                         .orElse(null);
         if (due.isEmpty()) {

@@ -2,7 +2,6 @@ package io.tamada.features.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.features.api.AgentEvent;
@@ -18,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class ObservabilityTest {
 
@@ -55,7 +55,7 @@ class ObservabilityTest {
         feature.close(CloseReason.SERVER_STOPPED);
 
         assertThat(file())
-                .extracting(entry -> entry.path("kind").asText())
+                .extracting(entry -> entry.path("kind").asString(""))
                 .containsExactly("agent", "leader", "decision", "failure", "decision", "agent");
         assertThat(file().getLast().toString())
                 .contains("\"what\":\"ended\"", "\"version\":\"1.2.3\"");
@@ -73,7 +73,7 @@ class ObservabilityTest {
 
         assertThat(file())
                 .filteredOn(entry -> entry.has("cause"))
-                .extracting(entry -> entry.path("cause").asText())
+                .extracting(entry -> entry.path("cause").asString(""))
                 .containsExactly("agent_killed");
     }
 

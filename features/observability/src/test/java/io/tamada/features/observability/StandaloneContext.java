@@ -110,16 +110,15 @@ public final class StandaloneContext implements FeatureContext, FeatureThreads, 
         Thread thread =
                 Thread.ofPlatform()
                         .daemon()
-                        .start(
-                                () -> {
-                                    try {
-                                        task.run();
-                                    } catch (InterruptedException _) {
-                                        // The test has ended.
-                                    } catch (Exception failure) {
-                                        failures.add(failure);
-                                    }
-                                });
+                        .start(() -> {
+                            try {
+                                task.run();
+                            } catch (InterruptedException _) {
+                                // The test has ended.
+                            } catch (Exception failure) {
+                                failures.add(failure);
+                            }
+                        });
         started.add(thread);
         return thread;
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.operations;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.platform.dependency.Dependencies;
@@ -9,6 +8,7 @@ import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.status.FeatureReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The status section of the feature `operations`. It shows the declarations of a dedicated cluster
 /// to its host cluster, which has another etcd.
@@ -34,7 +34,7 @@ public record DependencyStatus(List<Dependency> dependencies, boolean primaryRun
         if (!report.hasNonNull("status")) {
             return null;
         }
-        var status = ApiJson.MAPPER.convertValue(report.path("status"), DependencyStatus.class);
+        var status = ApiJson.convert(report.path("status"), DependencyStatus.class);
         return status.dependencies().stream()
                 .filter(_ -> status.primaryRunning())
                 .filter(it -> it.resource().kind().isDestroyedWithCluster())

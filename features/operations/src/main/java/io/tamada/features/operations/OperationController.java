@@ -1,12 +1,12 @@
 package io.tamada.features.operations;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.http.HttpStatus;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Get;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.http.annotation.Status;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.features.api.RunningFeatures;
 import io.tamada.features.operations.command.OperationDocument;
 import io.tamada.features.operations.command.OperationDocument.OperationList;
@@ -23,6 +23,7 @@ import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import io.tamada.rest.api.UnavailableException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Lists, starts and cancels durable operations.
 @Controller(OperationDocument.PATH)
@@ -30,8 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class OperationController {
 
     /// @param kind the kind of operation, such as `rolling-restart`.
-    /// @param parameters a JSON object whose fields the kind defines.
-    record StartOperationRequest(String kind, @Nullable JsonNode parameters) {}
+    record StartOperationRequest(
+            String kind,
+            @Schema(description = "a JSON object whose fields the kind defines.")
+                    @Nullable JsonNode parameters) {}
 
     private final RunningFeatures features;
 

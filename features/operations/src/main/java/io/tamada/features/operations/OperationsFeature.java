@@ -1,6 +1,5 @@
 package io.tamada.features.operations;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +43,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Runs the durable operations of the cluster in this agent, and gives the REST API and other
 /// features access to them.
@@ -313,16 +313,13 @@ public final class OperationsFeature implements Feature {
                 .description(
                         "Number of operations run by this agent whose current step keeps failing.")
                 .register(registry);
-        finished.forEach(
-                (state, count) ->
-                        FunctionCounter.builder(
-                                        "tamada.durable.operations.finished",
-                                        count,
-                                        AtomicLong::get)
-                                .description(
-                                        "Number of durable operations that this agent has finished, by final state.")
-                                .tag("state", state.label())
-                                .register(registry));
+        finished.forEach((state, count) ->
+                FunctionCounter.builder(
+                                "tamada.durable.operations.finished", count, AtomicLong::get)
+                        .description(
+                                "Number of durable operations that this agent has finished, by final state.")
+                        .tag("state", state.label())
+                        .register(registry));
     }
 
     private Number measure(Function<OperationDispatcher, Number> value) {

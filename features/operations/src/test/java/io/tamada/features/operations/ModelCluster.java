@@ -2,7 +2,6 @@ package io.tamada.features.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -34,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The cluster in memory against which all kinds of operation are tested. It has an etcd, members
 /// with their data, simplified HA loops, and an application that commits whenever it can. The
@@ -277,14 +277,9 @@ public final class ModelCluster {
             history =
                     new TimelineHistory(
                             IntStream.range(1, id)
-                                    .mapToObj(
-                                            it ->
-                                                    new TimelineHistory.Entry(
-                                                            new Timeline(it),
-                                                            Lsn.ZERO,
-                                                            "",
-                                                            null,
-                                                            null))
+                                    .mapToObj(it ->
+                                            new TimelineHistory.Entry(
+                                                    new Timeline(it), Lsn.ZERO, "", null, null))
                                     .toList());
         }
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.operations;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.FakeCluster;
 import io.tamada.features.operations.model.Admission;
 import io.tamada.features.operations.model.DurableOperation;
@@ -24,6 +23,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operations that are stored in the etcd of a [ModelCluster]. The real [OperationStore] admits
 /// them, and each makes one move whenever time passes.
@@ -77,11 +77,10 @@ public final class ModelOperations {
     public Submission submit(ModelRequest<?> request, UnaryOperator<ResourceClaims> claims) {
         return switch (request.plan()) {
             case PlanResult.Planned plan ->
-                    unchecked(
-                            () ->
-                                    admit(
-                                            request.start("op" + (runs.size() + 1), plan),
-                                            claims.apply(plan.claims())));
+                    unchecked(() ->
+                            admit(
+                                    request.start("op" + (runs.size() + 1), plan),
+                                    claims.apply(plan.claims())));
             case PlanResult.NotPossible(String message) -> new Submission.NotPossible(message);
             case PlanResult.NothingToDo(String message) -> new Submission.NotPossible(message);
             case PlanResult.InvalidParameters(String message) -> throw new AssertionError(message);
@@ -146,11 +145,9 @@ public final class ModelOperations {
     public @Nullable String conflict(ResourceClaims claims) {
         return runs.stream()
                 .filter(it -> it.stored.isActive())
-                .flatMap(
-                        it ->
-                                Stream.ofNullable(
-                                        Admission.conflict(
-                                                claims, it.run.operation(), it.stored.claims())))
+                .flatMap(it ->
+                        Stream.ofNullable(
+                                Admission.conflict(claims, it.run.operation(), it.stored.claims())))
                 .findFirst()
                 .orElse(null);
     }

@@ -2,7 +2,6 @@ package io.tamada.features.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationState;
@@ -10,6 +9,7 @@ import io.tamada.features.operations.model.PlanResult;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /// A request for an operation in a [ModelCluster].
 ///

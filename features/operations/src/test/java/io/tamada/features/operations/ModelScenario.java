@@ -29,14 +29,13 @@ public record ModelScenario<M extends OperationModel>(Supplier<ModelRun<M>> star
 
     /// Cancels the operation at each point, which must be accepted until the point of no return.
     public void cancelEverywhere(RunInspection<M> endState) throws InterruptedException {
-        afterEveryCrash(
-                run -> {
-                    boolean isPossible =
-                            !run.operation().isPastPointOfNoReturn()
-                                    && !run.operation().state().isUndoing();
-                    assertThat(run.cancel()).isEqualTo(isPossible);
-                    finish(run, endState);
-                });
+        afterEveryCrash(run -> {
+            boolean isPossible =
+                    !run.operation().isPastPointOfNoReturn()
+                            && !run.operation().state().isUndoing();
+            assertThat(run.cancel()).isEqualTo(isPossible);
+            finish(run, endState);
+        });
     }
 
     /// Kills the runner at each point, and passes the unfinished run to the test, which can add a

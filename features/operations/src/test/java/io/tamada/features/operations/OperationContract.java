@@ -36,14 +36,13 @@ public abstract class OperationContract<M extends OperationModel> {
     @Tag("slow")
     protected final void isUndoneOrCompletedWhereverItIsCancelled() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .cancelEverywhere(
-                        run -> {
-                            if (run.operation().state() == OperationState.CANCELLED) {
-                                assertUndone(run);
-                            } else {
-                                assertEndedAfterCrash(run);
-                            }
-                        });
+                .cancelEverywhere(run -> {
+                    if (run.operation().state() == OperationState.CANCELLED) {
+                        assertUndone(run);
+                    } else {
+                        assertEndedAfterCrash(run);
+                    }
+                });
     }
 
     /// Whether the kind fails deliberately, and is undone, when its runner dies in this step.

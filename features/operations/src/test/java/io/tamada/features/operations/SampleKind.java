@@ -1,7 +1,5 @@
 package io.tamada.features.operations;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.FeatureThreads;
 import io.tamada.features.operations.model.DurableOperation;
@@ -21,6 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /// A kind of operation whose steps each create one item, and remove it when they are undone.
 public final class SampleKind implements OperationKind {

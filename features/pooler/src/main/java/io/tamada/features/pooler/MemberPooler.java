@@ -1,6 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
 import io.tamada.postgres.pooler.PgBouncerRelease;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// One pooler of a member, as its agent reports it.
 ///
@@ -18,20 +18,14 @@ record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus sta
 
     static List<MemberPooler> query(MemberApi api, List<Member> members) {
         return members.stream()
-                .flatMap(
-                        member ->
-                                Stream.of(PoolerAccess.values())
-                                        .map(
-                                                access ->
-                                                        new MemberPooler(
-                                                                member,
-                                                                access,
-                                                                PoolStatus.parse(
-                                                                        api.get(
-                                                                                        member,
-                                                                                        access
-                                                                                                .path())
-                                                                                .text()))))
+                .flatMap(member ->
+                        Stream.of(PoolerAccess.values())
+                                .map(access ->
+                                        new MemberPooler(
+                                                member,
+                                                access,
+                                                PoolStatus.parse(
+                                                        api.get(member, access.path()).text()))))
                 .toList();
     }
 
@@ -43,7 +37,7 @@ record MemberPooler(Member member, PoolerAccess access, @Nullable PoolStatus sta
             JsonNode answer =
                     api.send(member, "POST", "/pooler", "{\"step\": \"requirements\"}").json();
             if (answer != null && answer.hasNonNull("missing")) {
-                missing.add(member.name() + ": " + answer.path("missing").asText());
+                missing.add(member.name() + ": " + answer.path("missing").asString(""));
             }
         }
         return missing;

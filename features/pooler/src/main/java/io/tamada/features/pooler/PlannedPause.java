@@ -1,7 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
@@ -28,6 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Pauses the poolers of all members before this member's server is stopped, and reports afterwards
 /// what their clients have noticed.
@@ -201,7 +201,7 @@ final class PlannedPause {
                     peers.send(there, step("pause"), budget.plus(RESPONSE_TIMEOUT));
             boolean drained =
                     paused.values().stream()
-                            .allMatch(reported -> reported.path("drained").asBoolean());
+                            .allMatch(reported -> reported.path("drained").asBoolean(false));
             if (mayRefuse && !drained) {
                 awaitingStop.set(null);
                 resume(there);
@@ -247,10 +247,10 @@ final class PlannedPause {
             return "Pooled clients that waited: %d, for up to %d ms. Phases in ms: %s."
                     .formatted(
                             waits.stream()
-                                    .mapToLong(reported -> reported.path("clients").asLong())
+                                    .mapToLong(reported -> reported.path("clients").asLong(0))
                                     .sum(),
                             waits.stream()
-                                    .mapToLong(reported -> reported.path("waited_ms").asLong())
+                                    .mapToLong(reported -> reported.path("waited_ms").asLong(0))
                                     .max()
                                     .orElse(0),
                             phases.entrySet().stream()

@@ -109,13 +109,12 @@ final class Pool {
         this.bouncer = bouncer;
         this.clock = clock;
         this.watches =
-                new TargetWatches(
-                        server -> {
-                            PoolGovernor inspector =
-                                    new PoolGovernor(bouncer, clock, () -> hasRulesByRole, wake);
-                            return new TargetWatches.GovernedWatch(
-                                    watches.apply(server, inspector), inspector);
-                        });
+                new TargetWatches(server -> {
+                    PoolGovernor inspector =
+                            new PoolGovernor(bouncer, clock, () -> hasRulesByRole, wake);
+                    return new TargetWatches.GovernedWatch(
+                            watches.apply(server, inspector), inspector);
+                });
         this.pointedAt = clock.now();
         this.bestAt = pointedAt;
         this.expiry = pointedAt;

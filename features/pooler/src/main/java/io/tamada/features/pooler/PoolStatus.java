@@ -1,11 +1,6 @@
 package io.tamada.features.pooler;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
 import io.tamada.platform.json.BoundedJson;
 import java.util.List;
@@ -13,6 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The status of a pooler. It is the body of the health checks under `/pooler`.
 ///
@@ -59,9 +59,9 @@ public record PoolStatus(
 
     private static final ObjectMapper JSON =
             BoundedJson.mapper()
-                    .build()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+                    .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                    .build();
 
     static PoolStatus without(PoolState state, int port, String problem) {
         return new PoolStatus(state, port, "", problem, "", List.of(), Map.of());
@@ -73,14 +73,13 @@ public record PoolStatus(
         try {
             JsonNode answer = JSON.readTree(json);
             ObjectNode fields = JSON.valueToTree(without(PoolState.OFF, 0, ""));
-            answer.forEachEntry(
-                    (name, value) -> {
-                        if (!value.isNull()) {
-                            fields.set(name, value);
-                        }
-                    });
+            answer.forEachEntry((name, value) -> {
+                if (!value.isNull()) {
+                    fields.set(name, value);
+                }
+            });
             return answer.hasNonNull("state") ? JSON.treeToValue(fields, PoolStatus.class) : null;
-        } catch (JsonProcessingException other) {
+        } catch (JacksonException other) {
             return null;
         }
     }
@@ -94,20 +93,16 @@ public record PoolStatus(
                 .filter(row -> !"0".equals(row.get("total_query_count")))
                 .forEach(row -> databases.put(row.getOrDefault("database", ""), new TreeMap<>()));
         Stream.concat(stats.stream(), pools.stream())
-                .forEach(
-                        row -> {
-                            Map<String, Long> sums =
-                                    databases.get(row.getOrDefault("database", ""));
-                            if (sums != null) {
-                                STATISTICS.forEach(
-                                        (column, name) ->
-                                                sums.merge(
-                                                        name,
-                                                        Long.parseLong(
-                                                                row.getOrDefault(column, "0")),
-                                                        Long::sum));
-                            }
-                        });
+                .forEach(row -> {
+                    Map<String, Long> sums = databases.get(row.getOrDefault("database", ""));
+                    if (sums != null) {
+                        STATISTICS.forEach((column, name) ->
+                                sums.merge(
+                                        name,
+                                        Long.parseLong(row.getOrDefault(column, "0")),
+                                        Long::sum));
+                    }
+                });
         return databases;
     }
 

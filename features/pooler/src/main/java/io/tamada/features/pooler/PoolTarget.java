@@ -34,10 +34,8 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                         ? roles.primary()
                         : roles.standbys().stream()
                                 .min(
-                                        Comparator.comparing(
-                                                it ->
-                                                        here == null
-                                                                || !it.host().equals(here.host())))
+                                        Comparator.comparing(it ->
+                                                here == null || !it.host().equals(here.host())))
                                 .orElse(roles.primary());
         return new PoolTarget(new MemberName(server.toString()), server, writes);
     }
@@ -67,23 +65,18 @@ record PoolTarget(MemberName member, Upstream server, boolean primary) {
                 writes
                         ? leader
                         : view.members().stream()
-                                .filter(
-                                        member ->
-                                                !member.equals(leader)
-                                                        && !shunned.contains(member.name())
-                                                        && member.role() == MemberRole.REPLICA
-                                                        && MemberHealth.problem(view, member)
-                                                                == null
-                                                        && !member.tags().noLoadBalance())
+                                .filter(member ->
+                                        !member.equals(leader)
+                                                && !shunned.contains(member.name())
+                                                && member.role() == MemberRole.REPLICA
+                                                && MemberHealth.problem(view, member) == null
+                                                && !member.tags().noLoadBalance())
                                 .min(
-                                        Comparator.comparing(
-                                                        (Member member) ->
-                                                                !member.name().equals(self))
-                                                .thenComparing(
-                                                        member ->
-                                                                !Objects.equals(
-                                                                        member.site(),
-                                                                        view.siteOf(self)))
+                                        Comparator.comparing((Member member) ->
+                                                        !member.name().equals(self))
+                                                .thenComparing(member ->
+                                                        !Objects.equals(
+                                                                member.site(), view.siteOf(self)))
                                                 .thenComparing(Member::name))
                                 .orElse(leader);
         Upstream server = chosen == null ? null : Upstream.ofConnUrl(chosen.connUrl());

@@ -1,8 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.postgres.pooler.LongTransactions.Transaction;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
@@ -13,6 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Distinguishes pooled sessions from direct ones before a planned stop. PostgreSQL cannot tell
 /// them apart, so each member reports the backend processes that its poolers are using.
@@ -51,7 +51,7 @@ final class PooledBackends {
     /// processes; a long transaction through its poolers is noticed when they fail to drain.
     static List<String> among(List<Transaction> transactions, Collection<JsonNode> reports) {
         Set<Long> pooled = new HashSet<>();
-        reports.forEach(report -> report.path(FIELD).forEach(pid -> pooled.add(pid.asLong())));
+        reports.forEach(report -> report.path(FIELD).forEach(pid -> pooled.add(pid.asLong(0))));
         return transactions.stream()
                 .filter(transaction -> pooled.contains(transaction.pid()))
                 .limit(NAMED)

@@ -92,11 +92,11 @@ record PoolerConfig(
         StringBuilder text =
                 new StringBuilder(
                         """
-            ; The agent writes this file; `tamada pooling` changes it.
-            [databases]
-            %sconnect_query=%s
-            [pgbouncer]
-            """
+                        ; The agent writes this file; `tamada pooling` changes it.
+                        [databases]
+                        %sconnect_query=%s
+                        [pgbouncer]
+                        """
                                 .formatted(
                                         pointingAt(route.target().server()),
                                         Quoting.standardString(
@@ -111,11 +111,10 @@ record PoolerConfig(
             text.append("[peers]\n");
             route.peers()
                     .addresses()
-                    .forEach(
-                            (id, peer) ->
-                                    text.append(
-                                            "%d = host=%s port=%d\n"
-                                                    .formatted(id, peer.host(), peer.port())));
+                    .forEach((id, peer) ->
+                            text.append(
+                                    "%d = host=%s port=%d\n"
+                                            .formatted(id, peer.host(), peer.port())));
         }
         return text.toString();
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micronaut.http.HttpRequest;
 import io.micronaut.http.HttpResponse;
 import io.micronaut.http.annotation.Body;
@@ -19,6 +18,7 @@ import io.tamada.rest.api.RequiresRole;
 import io.tamada.rest.control.CommandBody;
 import io.tamada.rest.control.CommandResponse;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Runs a step of a planned pause for another agent.
 @Controller
@@ -53,7 +53,7 @@ final class PoolerController {
     }
 
     private CommandResponse step(Caller caller, ObjectNode body) {
-        if (!body.path("step").asText().matches("pause|resume")) {
+        if (!body.path("step").asString("").matches("pause|resume")) {
             caller.audit().omit();
         }
         ObjectNode done = features.get(PoolerFeature.class).requests().step(body);

@@ -35,11 +35,8 @@ final class PoolerMeters {
 
     PoolerMeters(MeterRegistry registry, Function<PoolerAccess, PoolStatus> poolers) {
         this.poolers = poolers;
-        HELP.forEach(
-                (name, help) ->
-                        gauges.put(
-                                name,
-                                MultiGauge.builder(name).description(help).register(registry)));
+        HELP.forEach((name, help) ->
+                gauges.put(name, MultiGauge.builder(name).description(help).register(registry)));
     }
 
     void refresh() {
@@ -56,15 +53,13 @@ final class PoolerMeters {
                         status.state() == PoolStatus.PoolState.PAUSED ? 1 : 0);
             }
             status.databases()
-                    .forEach(
-                            (database, figures) ->
-                                    figures.forEach(
-                                            (name, value) ->
-                                                    add(
-                                                            rows,
-                                                            "pgbouncer_" + name,
-                                                            pooler.and("database", database),
-                                                            value)));
+                    .forEach((database, figures) ->
+                            figures.forEach((name, value) ->
+                                    add(
+                                            rows,
+                                            "pgbouncer_" + name,
+                                            pooler.and("database", database),
+                                            value)));
         }
         gauges.forEach((name, gauge) -> gauge.register(rows.getOrDefault(name, List.of()), true));
     }

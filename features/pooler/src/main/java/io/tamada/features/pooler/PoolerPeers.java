@@ -1,7 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Sends `POST /pooler` to members, all at once.
 record PoolerPeers(Supplier<MemberClient> client) {

@@ -1,7 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -14,6 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Runs the steps of a pause that the [PlannedPause] of a member requests with `POST /pooler`.
 final class PoolerRequests {
@@ -41,9 +41,9 @@ final class PoolerRequests {
 
     /// Returns null if the request names no known step. A step may wait.
     @Nullable ObjectNode step(ObjectNode request) {
-        String member = request.path("member").asText();
+        String member = request.path("member").asString("");
         ObjectNode done =
-                switch (request.path("step").asText()) {
+                switch (request.path("step").asString("")) {
                     case "check" -> PooledBackends.report(poolers, member);
                     case "requirements" ->
                             JsonBody.empty().put("missing", poolers.missingRequirement());
@@ -59,7 +59,7 @@ final class PoolerRequests {
                                             "story",
                                             planned.summary(
                                                     Duration.ofMillis(
-                                                            request.path("within_ms").asInt())));
+                                                            request.path("within_ms").asInt(0))));
                     default -> null;
                 };
         poolers.wake();
@@ -128,6 +128,6 @@ final class PoolerRequests {
                                         .put("within_ms", timeout.toMillis()),
                                 Pool.OUTAGE.plusSeconds(2))
                         .get(stopped);
-        return reported == null ? "" : reported.path("story").asText();
+        return reported == null ? "" : reported.path("story").asString("");
     }
 }

@@ -1,6 +1,5 @@
 package io.tamada.features.pooler;
 
-import com.fasterxml.jackson.databind.node.NullNode;
 import io.tamada.command.ControlCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DocumentFormatOption;
@@ -28,6 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.NullNode;
 
 /// Turns the poolers on or off, changes their sizes, and shows them.
 @GroupedAs(parent = "config", name = "pooling")
@@ -220,12 +220,11 @@ final class PoolingCommand extends ControlCommand {
                         settings.poolSize(),
                         settings.reserve(),
                         poolers.stream()
-                                .map(
-                                        it ->
-                                                new PoolerEntry(
-                                                        it.member().name().value(),
-                                                        it.access().label(),
-                                                        it.status()))
+                                .map(it ->
+                                        new PoolerEntry(
+                                                it.member().name().value(),
+                                                it.access().label(),
+                                                it.status()))
                                 .toList());
         if (!settings.enabled()) {
             print(output.write(document, "Pooling is off.\n"));

@@ -64,18 +64,17 @@ class PgBouncerConsoleTest {
                         ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             listener.bind(UnixDomainSocketAddress.of(socket));
             Future<String> received =
-                    thread.submit(
-                            () -> {
-                                try (SocketChannel client = listener.accept()) {
-                                    var in = new DataInputStream(Channels.newInputStream(client));
-                                    in.skipNBytes(in.readInt() - 4);
-                                    send(client, 'Z', "I");
-                                    in.skipNBytes(1);
-                                    in.skipNBytes(in.readInt() - 4);
-                                    send(client, 'Z', "I");
-                                    return new String(in.readAllBytes(), UTF_8);
-                                }
-                            });
+                    thread.submit(() -> {
+                        try (SocketChannel client = listener.accept()) {
+                            var in = new DataInputStream(Channels.newInputStream(client));
+                            in.skipNBytes(in.readInt() - 4);
+                            send(client, 'Z', "I");
+                            in.skipNBytes(1);
+                            in.skipNBytes(in.readInt() - 4);
+                            send(client, 'Z', "I");
+                            return new String(in.readAllBytes(), UTF_8);
+                        }
+                    });
             assertThat(console.query("RELOAD")).isEmpty();
 
             console.executeAtOnce("PAUSE");

@@ -96,11 +96,10 @@ class PoolTest {
         ClusterView demoted =
                 primary.withMembers(
                         primary.members().stream()
-                                .map(
-                                        it ->
-                                                it.equals(primary.leaderMember())
-                                                        ? it.withRole(MemberRole.STANDBY_LEADER)
-                                                        : it)
+                                .map(it ->
+                                        it.equals(primary.leaderMember())
+                                                ? it.withRole(MemberRole.STANDBY_LEADER)
+                                                : it)
                                 .toList());
         serve(primary);
 
@@ -335,12 +334,8 @@ class PoolTest {
         ClusterView view =
                 plain.withMembers(
                         plain.members().stream()
-                                .map(
-                                        it ->
-                                                it.withSite(
-                                                        it.name().value().equals("a")
-                                                                ? "far"
-                                                                : "near"))
+                                .map(it ->
+                                        it.withSite(it.name().value().equals("a") ? "far" : "near"))
                                 .toList());
         serve(view);
         assertThat(status().target()).isEqualTo("c");

@@ -14,13 +14,13 @@ class PoolerProgramTest {
     private static SettingsResult read(String section) {
         String file =
                 """
-            scope: shop
-            name: a
-            restapi: {listen: '127.0.0.1:8008'}
-            etcd3: {host: 127.0.0.1}
-            postgresql: {listen: 127.0.0.1, data_dir: d, authentication: {replication: {username: r}}}
-            tamada: {pooler: %s}
-            """
+                scope: shop
+                name: a
+                restapi: {listen: '127.0.0.1:8008'}
+                etcd3: {host: 127.0.0.1}
+                postgresql: {listen: 127.0.0.1, data_dir: d, authentication: {replication: {username: r}}}
+                tamada: {pooler: %s}
+                """
                         .formatted(section);
         return SettingsReader.read(Map.of("PATRONI_CONFIGURATION", file));
     }

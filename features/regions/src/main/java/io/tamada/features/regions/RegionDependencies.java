@@ -14,6 +14,7 @@ import java.util.List;
 public final class RegionDependencies implements DependencySource {
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<Dependency> dependencies(ClusterView view) {
         RegionLink link = RegionLink.of(view.config());
         if (link == null) {

@@ -69,15 +69,14 @@ class PasswordKeeper {
         context.settings()
                 .rotated()
                 .byAccount()
-                .forEach(
-                        (account, rotated) -> {
-                            ClusterPassword stored = lastRead.get(account);
-                            accounts.put(
-                                    account.label(),
-                                    new PasswordStatus.AccountStatus(
-                                            rotated.generation(),
-                                            stored == null ? null : stored.changedAt()));
-                        });
+                .forEach((account, rotated) -> {
+                    ClusterPassword stored = lastRead.get(account);
+                    accounts.put(
+                            account.label(),
+                            new PasswordStatus.AccountStatus(
+                                    rotated.generation(),
+                                    stored == null ? null : stored.changedAt()));
+                });
         return new PasswordStatus(accounts, problem);
     }
 
@@ -171,24 +170,21 @@ class PasswordKeeper {
     private void copy() throws IOException, InterruptedException {
         RotatedPasswords before = readCopies();
         Map<RotatedAccount, RotatedPassword> copies = new HashMap<>(before.byAccount());
-        lastRead.forEach(
-                (account, stored) -> {
-                    Secret effective = account.password(context.settings());
-                    RotatedPassword copy =
-                            effective == null
-                                    ? null
-                                    : RotationRules.copied(
-                                            account, stored, before.of(account), effective);
-                    if (copy != null) {
-                        copies.put(account, copy);
-                    }
-                });
+        lastRead.forEach((account, stored) -> {
+            Secret effective = account.password(context.settings());
+            RotatedPassword copy =
+                    effective == null
+                            ? null
+                            : RotationRules.copied(account, stored, before.of(account), effective);
+            if (copy != null) {
+                copies.put(account, copy);
+            }
+        });
         NodeSecret secret = context.clusterSecret();
         RotatedSecret rotated = secret == null ? null : secret.rotated();
         if (rotated != null) {
-            copies.replaceAll(
-                    (account, copy) ->
-                            RotationRules.overridingDerived(account, copy, rotated.trusted()));
+            copies.replaceAll((account, copy) ->
+                    RotationRules.overridingDerived(account, copy, rotated.trusted()));
         }
         var local = new RotatedPasswords(copies);
         if (!local.equals(before)) {

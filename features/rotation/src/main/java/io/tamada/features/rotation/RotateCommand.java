@@ -130,20 +130,17 @@ final class RotateCommand extends DcsCommand {
         Map<String, PasswordStatus> members =
                 statuses(api, view, PasswordStatus.PATH, PasswordStatus.class, this::warn);
         List<List<String>> rows = new ArrayList<>();
-        members.forEach(
-                (member, status) -> {
-                    List<String> row = new ArrayList<>(List.of(member));
-                    for (RotatedAccount account : RotatedAccount.values()) {
-                        PasswordStatus.AccountStatus one = status.passwords().get(account.label());
-                        row.add(
-                                one == null || one.changedAt() == null
-                                        ? "from the file"
-                                        : one.changedAt()
-                                                .truncatedTo(ChronoUnit.SECONDS)
-                                                .toString());
-                    }
-                    rows.add(row);
-                });
+        members.forEach((member, status) -> {
+            List<String> row = new ArrayList<>(List.of(member));
+            for (RotatedAccount account : RotatedAccount.values()) {
+                PasswordStatus.AccountStatus one = status.passwords().get(account.label());
+                row.add(
+                        one == null || one.changedAt() == null
+                                ? "from the file"
+                                : one.changedAt().truncatedTo(ChronoUnit.SECONDS).toString());
+            }
+            rows.add(row);
+        });
         var table =
                 new TextTable(
                         "", List.of("Member", "Replication", "Superuser", "API"), Set.of(), rows);

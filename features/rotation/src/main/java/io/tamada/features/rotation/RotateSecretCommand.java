@@ -159,14 +159,13 @@ final class RotateSecretCommand extends DcsSubcommand {
                         ClusterSecretStatus.class,
                         this::warn);
         List<List<String>> rows = new ArrayList<>();
-        members.forEach(
-                (member, one) ->
-                        rows.add(
-                                List.of(
-                                        member,
-                                        describe(one),
-                                        Objects.requireNonNullElse(one.outdatedCaFile(), ""),
-                                        Objects.requireNonNullElse(one.problem(), ""))));
+        members.forEach((member, one) ->
+                rows.add(
+                        List.of(
+                                member,
+                                describe(one),
+                                Objects.requireNonNullElse(one.outdatedCaFile(), ""),
+                                Objects.requireNonNullElse(one.problem(), ""))));
         var table =
                 new TextTable(
                         "",

@@ -1,6 +1,5 @@
 package io.tamada.features.rotation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.Secret;
 import io.tamada.core.cluster.ClusterConfig;
@@ -37,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `rotate-password`. The leader runs every step, and each step waits until all
 /// running members have taken it over.
@@ -61,7 +61,7 @@ record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanS
     }
 
     private static RotatedAccount account(DurableOperation operation) {
-        return Objects.requireNonNull(account(operation.parameters().path("account").asText()));
+        return Objects.requireNonNull(account(operation.parameters().path("account").asString("")));
     }
 
     static PlanResult plan(@Nullable RotatedAccount account, ClusterView cluster) {
@@ -119,7 +119,7 @@ record RotationOperation(FeatureContext context, PasswordKeeper keeper, BooleanS
 
     @Override
     public PlanResult plan(JsonNode parameters, ClusterView cluster) {
-        return plan(account(parameters.path("account").asText()), cluster);
+        return plan(account(parameters.path("account").asString("")), cluster);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.tamada.features.rotation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.RotatedSecret.SecretPhase;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `rotate-secret`. A step changes the entry in the secret store, and then waits
 /// until every node has applied it. No node therefore presents a certificate that another node

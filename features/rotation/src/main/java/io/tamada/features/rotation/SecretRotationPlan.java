@@ -1,6 +1,5 @@
 package io.tamada.features.rotation;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationParameters;
 import io.tamada.features.operations.model.OperationStep;
@@ -14,6 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The three requests that make up a rotation of the cluster secret, and their steps.
 enum SecretRotationPlan {

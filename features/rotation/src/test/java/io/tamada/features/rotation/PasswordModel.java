@@ -48,18 +48,18 @@ final class PasswordModel implements OperationModel {
     private static final AgentSettings SETTINGS =
             AgentFixtures.settings(
                     """
-        scope: shop
-        name: a
-        etcd3: {hosts: "127.0.0.1:1"}
-        restapi:
-          listen: 127.0.0.1:1
-          authentication: {username: agent, password: configured}
-        postgresql:
-          listen: 127.0.0.1:2
-          authentication:
-            superuser: {username: postgres, password: configured}
-            replication: {username: tamada_replicator, password: configured}
-        """,
+                    scope: shop
+                    name: a
+                    etcd3: {hosts: "127.0.0.1:1"}
+                    restapi:
+                      listen: 127.0.0.1:1
+                      authentication: {username: agent, password: configured}
+                    postgresql:
+                      listen: 127.0.0.1:2
+                      authentication:
+                        superuser: {username: postgres, password: configured}
+                        replication: {username: tamada_replicator, password: configured}
+                    """,
                     Path.of("/nonexistent"));
 
     final ModelCluster cluster;
@@ -76,9 +76,8 @@ final class PasswordModel implements OperationModel {
     PasswordModel(ModelCluster cluster) {
         this.cluster = cluster;
         agents =
-                cluster.connect(
-                        (member, _) ->
-                                FakeCluster.ok(node(cluster.member(member)).keeper.status()));
+                cluster.connect((member, _) ->
+                        FakeCluster.ok(node(cluster.member(member)).keeper.status()));
         cluster.members().forEach(this::node);
         cluster.install(this);
     }
@@ -291,10 +290,9 @@ final class PasswordModel implements OperationModel {
         for (PasswordNode member : running) {
             assertThat(running)
                     .as("every member accepts the requests of %s", member.member)
-                    .allMatch(
-                            other ->
-                                    other.known(RotatedAccount.API)
-                                            .contains(member.password(RotatedAccount.API)));
+                    .allMatch(other ->
+                            other.known(RotatedAccount.API)
+                                    .contains(member.password(RotatedAccount.API)));
             for (RotatedAccount account :
                     List.of(RotatedAccount.REPLICATION, RotatedAccount.SUPERUSER)) {
                 assertThat(rolePassword(account))

@@ -56,12 +56,8 @@ public final class RotationCases {
                                     assertApplied(model, plan);
                                 } else {
                                     assertThat(model.nodes)
-                                            .allMatch(
-                                                    it ->
-                                                            it.current()
-                                                                    .equals(
-                                                                            SecretModel
-                                                                                    .CONFIGURED));
+                                            .allMatch(it ->
+                                                    it.current().equals(SecretModel.CONFIGURED));
                                 }
                             });
                 });
@@ -83,10 +79,8 @@ public final class RotationCases {
 
     static void assertUnchanged(PasswordModel model, RotatedAccount account) {
         assertThat(model.nodes())
-                .allSatisfy(
-                        node ->
-                                assertThat(node.known(account))
-                                        .containsExactly(PasswordModel.CONFIGURED));
+                .allSatisfy(node ->
+                        assertThat(node.known(account)).containsExactly(PasswordModel.CONFIGURED));
         assertThat(model.rolePassword(account))
                 .isEqualTo(account == RotatedAccount.API ? null : PasswordModel.CONFIGURED);
     }

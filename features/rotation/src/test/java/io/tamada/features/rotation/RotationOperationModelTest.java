@@ -54,14 +54,13 @@ class RotationOperationModelTest extends OperationContract<PasswordModel> {
     @Tag("slow")
     void aNewLeaderFinishesTheRotation() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            ModelCluster cluster = run.model().cluster;
-                            cluster.switchOver("b");
-                            cluster.crash(cluster.member("a"));
-                            assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertApplied(run);
-                        });
+                .afterEveryCrash(run -> {
+                    ModelCluster cluster = run.model().cluster;
+                    cluster.switchOver("b");
+                    cluster.crash(cluster.member("a"));
+                    assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertApplied(run);
+                });
     }
 
     @Test

@@ -216,9 +216,8 @@ final class SecretModel implements OperationModel {
         List<Secret> presented = nodes.stream().map(SecretNode::current).toList();
         assertThat(nodes)
                 .as("every node and etcd member trusts the certificates of all nodes")
-                .allMatch(
-                        node ->
-                                node.trusts().containsAll(presented)
-                                        && node.etcdTrusts.containsAll(presented));
+                .allMatch(node ->
+                        node.trusts().containsAll(presented)
+                                && node.etcdTrusts.containsAll(presented));
     }
 }

@@ -28,11 +28,11 @@ class SecretRotationPlanTest {
             delimiter = '|',
             textBlock =
                     """
-            {"acton":"cancel"}               | expected the fields action
-            {"action":"finish","force":true} | expected the fields action
-            {"action":["cancel"]}            | expected the fields action
-            {"action":"stop"}                | expected start, finish or cancel
-            """)
+                    {"acton":"cancel"}               | expected the fields action
+                    {"action":"finish","force":true} | expected the fields action
+                    {"action":["cancel"]}            | expected the fields action
+                    {"action":"stop"}                | expected start, finish or cancel
+                    """)
     void invalidParametersAreRefused(String parameters, String message) {
         assertThat(SecretRotationPlan.plan(ApiJson.parse(parameters)))
                 .isInstanceOfSatisfying(

@@ -53,11 +53,10 @@ public final class SitesProvider implements FeatureProvider {
             }
         }
         report.warnings()
-                .forEach(
-                        it ->
-                                diagnosis.warn(
-                                        "sites",
-                                        Quoting.printable(it.summary()),
-                                        Quoting.printable(it.remedy())));
+                .forEach(it ->
+                        diagnosis.warn(
+                                "sites",
+                                Quoting.printable(it.summary()),
+                                Quoting.printable(it.remedy())));
     }
 }

@@ -90,20 +90,20 @@ class SiteFailureRulesTest {
     @CsvSource(
             textBlock =
                     """
-            # layout, mode, sync key, sites whose loss stops writes, sites whose loss costs commits
-            abc,   quorum, 23,  '', ''
-            abc,   strict, 23,  '', ''
-            abc,   off,    2,   '', a
-            abc,   standby, 2,  '', ''
-            aab,   standby, 2,  a,  ''
-            aab,   quorum, 3,   a,  ''
-            abb,   quorum, 23,  b,  ''
-            abC,   quorum, 2,   '', ''
-            abC,   strict, 2,   ab, ''
-            aabbc, quorum, 345, '', ''
-            aabbc, quorum, 234, a,  a
-            ab-,   quorum, 2,   ab, ''
-            """)
+                    # layout, mode, sync key, sites whose loss stops writes, sites whose loss costs commits
+                    abc,   quorum, 23,  '', ''
+                    abc,   strict, 23,  '', ''
+                    abc,   off,    2,   '', a
+                    abc,   standby, 2,  '', ''
+                    aab,   standby, 2,  a,  ''
+                    aab,   quorum, 3,   a,  ''
+                    abb,   quorum, 23,  b,  ''
+                    abC,   quorum, 2,   '', ''
+                    abC,   strict, 2,   ab, ''
+                    aabbc, quorum, 345, '', ''
+                    aabbc, quorum, 234, a,  a
+                    ab-,   quorum, 2,   ab, ''
+                    """)
     void eachSiteGetsBothAnswers(
             String layout, String mode, String synchronous, String stopping, String losing) {
         List<SiteOutlook> sites = report(layout, mode, synchronous).sites();
@@ -121,10 +121,8 @@ class SiteFailureRulesTest {
                                 .collect(Collectors.joining()))
                 .isEqualTo(losing);
         assertThat(sites)
-                .allMatch(
-                        it ->
-                                (it.remedy() == null)
-                                        == (it.writesContinue() && !it.canLoseCommits()));
+                .allMatch(it ->
+                        (it.remedy() == null) == (it.writesContinue() && !it.canLoseCommits()));
     }
 
     @Test

@@ -168,10 +168,9 @@ final class TuneCommand extends ControlCommand {
         ClusterView view = place.refresh();
         while (!deadline.hasPassed()
                 && view.members().stream()
-                        .anyMatch(
-                                member ->
-                                        names.contains(member.name().value())
-                                                && !member.pendingRestart())) {
+                        .anyMatch(member ->
+                                names.contains(member.name().value())
+                                        && !member.pendingRestart())) {
             Thread.sleep(POLL_INTERVAL);
             view = place.refresh();
         }

@@ -27,13 +27,12 @@ final class TuningText {
                                 List.of("Parameter", "Present", "Recommended", "Reason"),
                                 Set.of("Present", "Recommended"),
                                 report.parameters().stream()
-                                        .map(
-                                                it ->
-                                                        List.of(
-                                                                it.name(),
-                                                                it.present(),
-                                                                it.recommended(),
-                                                                it.reason()))
+                                        .map(it ->
+                                                List.of(
+                                                        it.name(),
+                                                        it.present(),
+                                                        it.recommended(),
+                                                        it.reason()))
                                         .toList())
                         .text());
         for (TunedParameter parameter : report.parameters()) {

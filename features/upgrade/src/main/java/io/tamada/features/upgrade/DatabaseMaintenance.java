@@ -39,11 +39,10 @@ record DatabaseMaintenance(UpgradeSite site) {
     StepCheck analyze(int major) throws SqlFailure, InterruptedException {
         if (major < FIRST_THAT_KEEPS_STATISTICS) {
             var _ =
-                    inEveryDatabase(
-                            session -> {
-                                session.execute("SET default_statistics_target = 1");
-                                return analyze(session);
-                            });
+                    inEveryDatabase(session -> {
+                        session.execute("SET default_statistics_target = 1");
+                        return analyze(session);
+                    });
         }
         List<String> failed = inEveryDatabase(DatabaseMaintenance::analyze);
         return failed.isEmpty()
@@ -81,16 +80,14 @@ record DatabaseMaintenance(UpgradeSite site) {
     StepCheck updateExtensions() throws SqlFailure, InterruptedException {
         SortedSet<String> updated = new TreeSet<>();
         List<String> failed =
-                inEveryDatabase(
-                        session -> {
-                            List<String> left = new ArrayList<>();
-                            for (String name : session.column(OUTDATED)) {
-                                boolean isUpdated =
-                                        succeeds(session, ExtensionScripts.update(name));
-                                (isUpdated ? updated : left).add(name);
-                            }
-                            return left;
-                        });
+                inEveryDatabase(session -> {
+                    List<String> left = new ArrayList<>();
+                    for (String name : session.column(OUTDATED)) {
+                        boolean isUpdated = succeeds(session, ExtensionScripts.update(name));
+                        (isUpdated ? updated : left).add(name);
+                    }
+                    return left;
+                });
         if (!failed.isEmpty()) {
             return StepCheck.skip(
                     "ALTER EXTENSION ... UPDATE has failed for %s. Run it yourself to see the error. All other extensions are up to date."
@@ -111,10 +108,8 @@ record DatabaseMaintenance(UpgradeSite site) {
                 session.execute(
                         "SET synchronous_commit = local; SET default_transaction_read_only = off");
                 work.run(session)
-                        .forEach(
-                                name ->
-                                        failed.add(
-                                                "%s in the database %s".formatted(name, database)));
+                        .forEach(name ->
+                                failed.add("%s in the database %s".formatted(name, database)));
             } catch (SqlFailure failure) {
                 // This throws if the server itself is down, so that the step is repeated.
                 site.connect().close();

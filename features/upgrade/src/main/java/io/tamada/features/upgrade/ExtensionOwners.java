@@ -31,11 +31,8 @@ final class ExtensionOwners {
             try (SqlSession session = site.connect(database)) {
                 session.rows(
                                 "SELECT extname, extowner::regrole::text FROM pg_extension WHERE extowner <> 10")
-                        .forEach(
-                                row ->
-                                        all.add(
-                                                new OwnedExtension(
-                                                        database, row.text(1), row.text(2))));
+                        .forEach(row ->
+                                all.add(new OwnedExtension(database, row.text(1), row.text(2))));
             }
         }
         DurableFiles.replace(site.directory().fresh().resolve(FILE), ApiJson.text(all));
@@ -47,7 +44,7 @@ final class ExtensionOwners {
         Path file = directory.fresh().resolve(FILE);
         String text = Objects.requireNonNullElse(DurableFiles.readOrNull(file), "[]");
         Map<String, List<OwnedExtension>> byDatabase =
-                Stream.of(ApiJson.MAPPER.readValue(text, OwnedExtension[].class))
+                Stream.of(ApiJson.read(text, OwnedExtension[].class))
                         .collect(Collectors.groupingBy(OwnedExtension::database));
         for (String database : byDatabase.isEmpty() ? List.<String>of() : server.databases()) {
             if (byDatabase.containsKey(database)) {

@@ -208,14 +208,13 @@ record FollowUpSteps(UpgradeEffects site) {
         // The record of a member may still describe its former data.
         SortedMap<String, MemberUpgradeReport> reports = site.reports(view.members());
         List<String> unverified =
-                view.memberNames(
-                        member -> {
-                            MemberUpgradeReport report = reports.get(member.name().value());
-                            String system = report == null ? null : report.system();
-                            return member.hasGivenUpRejoining()
-                                    ? change.formerSystem().value().equals(system)
-                                    : !change.system().value().equals(system);
-                        });
+                view.memberNames(member -> {
+                    MemberUpgradeReport report = reports.get(member.name().value());
+                    String system = report == null ? null : report.system();
+                    return member.hasGivenUpRejoining()
+                            ? change.formerSystem().value().equals(system)
+                            : !change.system().value().equals(system);
+                });
         if (!unverified.isEmpty()) {
             return waitingFor(unverified);
         }

@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
 import io.tamada.core.cluster.SystemIdentifier;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.UnaryOperator;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `upgrade`, which runs `pg_upgrade` on the primary while all servers are stopped.
 ///

@@ -87,12 +87,11 @@ record MemberAssessor(UpgradeSite site) {
             }
             trial.differences().stream()
                     .limit(MAX_NAMED_OBJECTS)
-                    .forEach(
-                            it ->
-                                    diagnosis.warn(
-                                            it.name(),
-                                            it.text().replace("in the copy", "in the new version"),
-                                            ""));
+                    .forEach(it ->
+                            diagnosis.warn(
+                                    it.name(),
+                                    it.text().replace("in the copy", "in the new version"),
+                                    ""));
             if (trial.differences().size() > MAX_NAMED_OBJECTS) {
                 diagnosis.warn(
                         SchemaTrial.SUBJECT,

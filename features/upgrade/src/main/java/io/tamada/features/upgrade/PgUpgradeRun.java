@@ -124,9 +124,8 @@ final class PgUpgradeRun {
         if (!Files.readString(fresh.resolve("postgresql.conf")).contains(ALLOWED_PLUGINS)) {
             inherited.remove(ALLOWED_PLUGINS);
         }
-        inherited.forEach(
-                (name, value) ->
-                        parameters.append(name + " = " + Quoting.parameterValue(value) + "\n"));
+        inherited.forEach((name, value) ->
+                parameters.append(name + " = " + Quoting.parameterValue(value) + "\n"));
         DurableFiles.replace(fresh.resolve(PARAMETERS), parameters.toString());
         DurableFiles.replace(fresh.resolve(OWNER), source.owner());
         ExtensionOwners.record(site);
@@ -186,10 +185,9 @@ final class PgUpgradeRun {
         // Timelines that end where they begin are the ones that were skipped.
         String history =
                 IntStream.range(1, number)
-                        .mapToObj(
-                                id ->
-                                        "%d\t%s\tupgraded to PostgreSQL %d\n"
-                                                .formatted(id, before.data().checkpoint(), major))
+                        .mapToObj(id ->
+                                "%d\t%s\tupgraded to PostgreSQL %d\n"
+                                        .formatted(id, before.data().checkpoint(), major))
                         .collect(Collectors.joining());
         DurableFiles.replace(wal.resolve(timeline + ".history"), history);
         DurableFiles.replace(
@@ -367,10 +365,9 @@ final class PgUpgradeRun {
         var text = new StringBuilder();
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path list :
-                    files.filter(
-                                    it ->
-                                            it.toString().endsWith(".txt")
-                                                    && message.contains(it.toString()))
+                    files.filter(it ->
+                                    it.toString().endsWith(".txt")
+                                            && message.contains(it.toString()))
                             .sorted()
                             .toList()) {
                 try (InputStream in = Files.newInputStream(list)) {
@@ -441,10 +438,9 @@ final class PgUpgradeRun {
         List<String> marks =
                 List.of("--new-datadir=" + directory.fresh(), "--pgdata=" + directory.fresh());
         ProcessHandle.allProcesses()
-                .filter(
-                        process ->
-                                Stream.of(process.info().arguments().orElse(new String[0]))
-                                        .anyMatch(marks::contains))
+                .filter(process ->
+                        Stream.of(process.info().arguments().orElse(new String[0]))
+                                .anyMatch(marks::contains))
                 .forEach(process -> PosixKill.signalGroup(process.pid(), PosixKill.SIGKILL));
         for (Path data : List.of(directory.former(), directory.fresh())) {
             if (Files.exists(data) && !new InstanceProcesses(data).killAll()) {

@@ -56,11 +56,10 @@ final class RehearsalStep {
                         },
                         operation ->
                                 site.results().put(operation.id() + ACTION, work.run(operation)))
-                .runsIf(
-                        (operation, step) ->
-                                self.equals(step.target())
-                                        || !operation.notes().containsKey(ABLE + step.target())
-                                        || site.cluster().wasAbsent(step.target()));
+                .runsIf((operation, step) ->
+                        self.equals(step.target())
+                                || !operation.notes().containsKey(ABLE + step.target())
+                                || site.cluster().wasAbsent(step.target()));
     }
 
     private static StepCheck checkElsewhere(

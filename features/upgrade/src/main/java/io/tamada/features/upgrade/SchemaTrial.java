@@ -117,10 +117,8 @@ record SchemaTrial(UpgradeSite site, PgUpgradeRun programs) {
             return DumpFailure.describe(
                     dump,
                     log.lines()
-                            .filter(
-                                    line ->
-                                            line.contains(" ERROR: ")
-                                                    && !line.endsWith(OWN_ROLE_ERROR))
+                            .filter(line ->
+                                    line.contains(" ERROR: ") && !line.endsWith(OWN_ROLE_ERROR))
                             .limit(1)
                             .toList());
         }

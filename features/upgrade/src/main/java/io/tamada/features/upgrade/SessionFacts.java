@@ -55,13 +55,12 @@ record SessionFacts(List<LoginSettings> logins, List<String> subscriptions) {
     void record(Path state, int major) throws IOException {
         List<LoginSettings> libraries =
                 logins.stream()
-                        .map(
-                                login ->
-                                        new LoginSettings(
-                                                login.of(),
-                                                login.settings().stream()
-                                                        .filter(SessionFacts::namesLibraries)
-                                                        .toList()))
+                        .map(login ->
+                                new LoginSettings(
+                                        login.of(),
+                                        login.settings().stream()
+                                                .filter(SessionFacts::namesLibraries)
+                                                .toList()))
                         .filter(login -> !login.settings().isEmpty())
                         .toList();
         DurableFiles.replace(

@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.operations.model.DurableOperation;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `upgrade-check`, which changes nothing. Its result is in the note `assessment`.
 final class UpgradeCheckOperation implements OperationKind {

@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.AnyCluster;
 import io.tamada.command.ApiClient;
 import io.tamada.command.CommandGroup;
@@ -30,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The command `tamada upgrade` and its subcommands.
 @HelpGroup(CommandGroup.MAINTAIN)

@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.MemberName;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `upgrade-confirm`, which deletes the data that was kept from the former version.
 record UpgradeConfirmOperation(UpgradeEffects site) implements OperationKind {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 public final class UpgradeDependencies implements DependencySource {
 
     @Override
+    @SuppressWarnings("MixedMutabilityReturnType")
     public List<Dependency> dependencies(ClusterView view) {
         VersionChange change = view.versionChange();
         MemberName keeper = change == null ? null : change.keeper();
@@ -65,12 +66,8 @@ public final class UpgradeDependencies implements DependencySource {
         ClusterConfig config = view.config();
         return config != null
                 && Stream.of(ConfiguredRole.PRIMARY, ConfiguredRole.REPLICA)
-                        .allMatch(
-                                role ->
-                                        config.postgres()
-                                                .in(role)
-                                                .hba()
-                                                .contains("local all all peer"));
+                        .allMatch(role ->
+                                config.postgres().in(role).hba().contains("local all all peer"));
     }
 
     private static Dependency dependency(

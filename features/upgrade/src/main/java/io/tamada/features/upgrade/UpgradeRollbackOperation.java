@@ -1,6 +1,5 @@
 package io.tamada.features.upgrade;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.VersionChange;
 import io.tamada.core.member.Member;
@@ -28,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `upgrade-rollback`, which makes the kept data of the old version the data of the
 /// cluster again. Every change since the upgrade is lost to the cluster.

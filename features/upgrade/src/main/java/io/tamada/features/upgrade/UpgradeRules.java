@@ -54,12 +54,8 @@ final class UpgradeRules {
                 && view.member(change.source()) == null
                 && view.members().stream()
                         .map(member -> reports.get(member.name().value()))
-                        .allMatch(
-                                report ->
-                                        report != null
-                                                && !change.system()
-                                                        .value()
-                                                        .equals(report.system()));
+                        .allMatch(report ->
+                                report != null && !change.system().value().equals(report.system()));
     }
 
     /// Returns why the servers cannot be stopped for a change of the version, or null.
@@ -96,26 +92,24 @@ final class UpgradeRules {
 
     /// Returns the standbys that are expected to stream from the primary, but do not yet.
     static List<String> rejoining(ClusterView view) {
-        return view.memberNames(
-                member ->
-                        !member.equals(view.leaderMember())
-                                && !member.tags().noStream()
-                                && !member.hasGivenUpRejoining()
-                                && !member.isStreaming());
+        return view.memberNames(member ->
+                !member.equals(view.leaderMember())
+                        && !member.tags().noStream()
+                        && !member.hasGivenUpRejoining()
+                        && !member.isStreaming());
     }
 
     /// Returns the standbys that could keep their data for a rollback, and become the primary then.
     static List<String> keepers(
             ClusterView view, Map<String, MemberUpgradeReport> reports, long bytes) {
-        return view.memberNames(
-                member -> {
-                    MemberUpgradeReport report = reports.get(member.name().value());
-                    return !member.equals(view.leaderMember())
-                            && member.isStreaming()
-                            && !member.tags().neverLeads()
-                            && report != null
-                            && hasSpace(report, bytes);
-                });
+        return view.memberNames(member -> {
+            MemberUpgradeReport report = reports.get(member.name().value());
+            return !member.equals(view.leaderMember())
+                    && member.isStreaming()
+                    && !member.tags().neverLeads()
+                    && report != null
+                    && hasSpace(report, bytes);
+        });
     }
 
     static boolean hasSpace(MemberUpgradeReport report, long bytes) {

@@ -39,10 +39,9 @@ class InPlaceUpgradeOperationModelTest extends OperationContract<UpgradeModel> {
         assertThat(run.model().nodes())
                 .filteredOn(node -> node.kept != null)
                 .singleElement()
-                .satisfies(
-                        keeper ->
-                                assertThat(run.operation().result())
-                                        .contains(keeper.name + " keeps the data"));
+                .satisfies(keeper ->
+                        assertThat(run.operation().result())
+                                .contains(keeper.name + " keeps the data"));
     }
 
     @Override
@@ -51,11 +50,8 @@ class InPlaceUpgradeOperationModelTest extends OperationContract<UpgradeModel> {
         assertThat(run.operation().result())
                 .containsAnyOf("Cancelled by", "pg_upgrade was interrupted");
         assertThat(run.model().nodes())
-                .allMatch(
-                        node ->
-                                node.member.isRunning
-                                        && node.upgraded == null
-                                        && node.kept == null);
+                .allMatch(node ->
+                        node.member.isRunning && node.upgraded == null && node.kept == null);
         assertThat(run.model().agents.events).isEmpty();
     }
 }

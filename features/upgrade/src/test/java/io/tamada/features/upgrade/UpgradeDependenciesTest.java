@@ -90,12 +90,11 @@ class UpgradeDependenciesTest {
                 .contains("is not responding", "tamada node remove b")
                 .doesNotContain("keeps");
         assertThat(List.of(status(KEEPER_LEFT, PRESENT), status(UPGRADED, PRESENT)))
-                .allSatisfy(
-                        report -> {
-                            assertThat(report.status().keptOn()).isNull();
-                            assertThat(report.text())
-                                    .contains("cannot return to PostgreSQL 15")
-                                    .doesNotContain("keeps");
-                        });
+                .allSatisfy(report -> {
+                    assertThat(report.status().keptOn()).isNull();
+                    assertThat(report.text())
+                            .contains("cannot return to PostgreSQL 15")
+                            .doesNotContain("keeps");
+                });
     }
 }

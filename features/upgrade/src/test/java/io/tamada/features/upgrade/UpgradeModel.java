@@ -40,6 +40,7 @@ final class UpgradeModel implements OperationModel {
 
         /// The contents of `old`, of `new` and of `kept-SYSTEM`.
         @Nullable ModelData movedOut;
+
         @Nullable ModelData upgraded;
         @Nullable ModelData kept;
 
@@ -62,6 +63,7 @@ final class UpgradeModel implements OperationModel {
 
     /// What etcd contained after its latest transaction.
     @Nullable String stoppedBy;
+
     @Nullable VersionChange change;
 
     boolean archiveFails;
@@ -71,6 +73,7 @@ final class UpgradeModel implements OperationModel {
 
     /// The members that have tried the other version, and whether a server was ever stopped.
     final Set<String> rehearsed = new HashSet<>();
+
     boolean wasStopped;
 
     private final Map<ModelMember, UpgradeNode> nodes = new HashMap<>();
@@ -95,10 +98,9 @@ final class UpgradeModel implements OperationModel {
     UpgradeModel(ModelCluster cluster) {
         this.cluster = cluster;
         agents =
-                cluster.connect(
-                        (_, request) -> {
-                            throw new AssertionError(request);
-                        });
+                cluster.connect((_, request) -> {
+                    throw new AssertionError(request);
+                });
         cluster.install(this);
     }
 
@@ -245,11 +247,10 @@ final class UpgradeModel implements OperationModel {
         if (!isOperationActive) {
             assertThat(nodes())
                     .as("the operation has removed its files")
-                    .allMatch(
-                            node ->
-                                    !node.member.isUp
-                                            || node.owner == null
-                                            || wereDown.contains(node.member));
+                    .allMatch(node ->
+                            !node.member.isUp
+                                    || node.owner == null
+                                    || wereDown.contains(node.member));
         }
     }
 
@@ -325,10 +326,9 @@ final class UpgradeModel implements OperationModel {
         if (latest != null && !latest.isRollback() && latest.keeper() != null) {
             assertThat(nodes())
                     .as("the keeper has all commits of the old version")
-                    .anyMatch(
-                            node ->
-                                    node.name.equals(latest.keeper())
-                                            && hasWhole(node, latest.formerMajor()));
+                    .anyMatch(node ->
+                            node.name.equals(latest.keeper())
+                                    && hasWhole(node, latest.formerMajor()));
         }
     }
 }

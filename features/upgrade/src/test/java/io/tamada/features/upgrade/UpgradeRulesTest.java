@@ -61,10 +61,10 @@ class UpgradeRulesTest {
             delimiter = '|',
             textBlock =
                     """
-            {"slots":{"tamada_follower_a_1":{"type":"physical"}}} | while it has followers | true
-            {"standby_cluster":{"host":"db9","primary_slot_name":"tamada_follower_a_1"}} | tamada cluster unfollow | false
-            {"tamada":{"changeover":{"target":"next"}}} | takes part in a changeover | true
-            """)
+                    {"slots":{"tamada_follower_a_1":{"type":"physical"}}} | while it has followers | true
+                    {"standby_cluster":{"host":"db9","primary_slot_name":"tamada_follower_a_1"}} | tamada cluster unfollow | false
+                    {"tamada":{"changeover":{"target":"next"}}} | takes part in a changeover | true
+                    """)
     void aClusterThatIsTiedToAnotherOneKeepsItsVersion(
             String config, String reason, boolean canBeChecked) {
         ClusterView view = cluster(config);

@@ -21,22 +21,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class UpgradeScenariosTest {
 
     private static ModelScenario<UpgradeModel> upgrade(int nodes, Consumer<UpgradeModel> faults) {
-        return new ModelScenario<>(
-                () -> {
-                    var model = new UpgradeModel(nodes);
-                    faults.accept(model);
-                    model.settle();
-                    return model.upgrade().start("upgrade");
-                });
+        return new ModelScenario<>(() -> {
+            var model = new UpgradeModel(nodes);
+            faults.accept(model);
+            model.settle();
+            return model.upgrade().start("upgrade");
+        });
     }
 
     private static ModelScenario<UpgradeModel> rollback(int nodes, Consumer<UpgradeModel> faults) {
-        return new ModelScenario<>(
-                () -> {
-                    UpgradeModel model = UpgradeModel.upgraded(nodes);
-                    faults.accept(model);
-                    return model.rollback().start("rollback");
-                });
+        return new ModelScenario<>(() -> {
+            UpgradeModel model = UpgradeModel.upgraded(nodes);
+            faults.accept(model);
+            return model.rollback().start("rollback");
+        });
     }
 
     private static void assertFailed(ModelRun<UpgradeModel> run, int major, String reason) {
@@ -49,38 +47,34 @@ class UpgradeScenariosTest {
     @Tag("slow")
     void theLossOfThePrimaryEndsTheUpgradeOrPointsToTheRollback() throws InterruptedException {
         upgrade(3, _ -> {})
-                .afterEveryCrash(
-                        run -> {
-                            UpgradeModel model = run.model();
-                            model.cluster.lose(model.node(1).member);
-                            DurableOperation operation = run.finish();
-                            if (operation.state().isFinished()) {
-                                assertEnded(run, OLD, NEW);
-                                return;
-                            }
-                            assertThat(Objects.requireNonNull(operation.currentStep()).message())
-                                    .contains(
-                                            "db1 is down", "--abandon", "tamada upgrade rollback");
-                            model.settle();
-                            ModelRun<UpgradeModel> rollback = model.rollback().start("rollback");
-                            assertThat(rollback.finish().state())
-                                    .isEqualTo(OperationState.SUCCEEDED);
-                            assertEnded(rollback, NEW, OLD);
-                            model.node(1).member.isUp = true;
-                            model.settle();
-                            assertThat(model.cluster.standbys()).hasSize(2);
-                        });
+                .afterEveryCrash(run -> {
+                    UpgradeModel model = run.model();
+                    model.cluster.lose(model.node(1).member);
+                    DurableOperation operation = run.finish();
+                    if (operation.state().isFinished()) {
+                        assertEnded(run, OLD, NEW);
+                        return;
+                    }
+                    assertThat(Objects.requireNonNull(operation.currentStep()).message())
+                            .contains("db1 is down", "--abandon", "tamada upgrade rollback");
+                    model.settle();
+                    ModelRun<UpgradeModel> rollback = model.rollback().start("rollback");
+                    assertThat(rollback.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertEnded(rollback, NEW, OLD);
+                    model.node(1).member.isUp = true;
+                    model.settle();
+                    assertThat(model.cluster.standbys()).hasSize(2);
+                });
     }
 
     @Test
     void anUpgradeThatLeavesNoStandbyHasFailed() throws InterruptedException {
         upgrade(3, model -> model.nodes().forEach(node -> node.member.cannotBeCloned = true))
-                .undisturbed(
-                        run ->
-                                assertFailed(
-                                        run,
-                                        NEW,
-                                        "It has no standby now, and cannot fail over. db2, db3 could not"));
+                .undisturbed(run ->
+                        assertFailed(
+                                run,
+                                NEW,
+                                "It has no standby now, and cannot fail over. db2, db3 could not"));
         ModelRun<UpgradeModel> run = upgrade(2, _ -> {}).start().get();
         run.runUntil(_ -> run.model().change != null);
         run.model().cluster.lose(run.model().node(2).member);
@@ -108,11 +102,10 @@ class UpgradeScenariosTest {
     @Test
     void oneMissingStandbyOfTwoIsNamed() throws InterruptedException {
         upgrade(3, model -> model.node(3).member.cannotBeCloned = true)
-                .undisturbed(
-                        run -> {
-                            assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertThat(run.operation().result()).contains("db3 could not rejoin");
-                        });
+                .undisturbed(run -> {
+                    assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertThat(run.operation().result()).contains("db3 could not rejoin");
+                });
     }
 
     @Test
@@ -121,49 +114,41 @@ class UpgradeScenariosTest {
         for (int node = 1; node <= 3; node++) {
             int number = node;
             upgrade(3, model -> model.node(number).rejectsConfiguration = true)
-                    .killRunnerEverywhere(
-                            run -> {
-                                assertFailed(run, OLD, "configuration of db" + number);
-                                assertThat(run.model().wasStopped).isFalse();
-                            });
+                    .killRunnerEverywhere(run -> {
+                        assertFailed(run, OLD, "configuration of db" + number);
+                        assertThat(run.model().wasStopped).isFalse();
+                    });
         }
         rollback(3, model -> model.node(2).rejectsConfiguration = true)
-                .killRunnerEverywhere(
-                        run -> {
-                            assertFailed(run, NEW, "configuration of db2");
-                            assertThat(run.model().wasStopped).isFalse();
-                        });
+                .killRunnerEverywhere(run -> {
+                    assertFailed(run, NEW, "configuration of db2");
+                    assertThat(run.model().wasStopped).isFalse();
+                });
     }
 
     @Test
     void aMemberOfAnEarlierReleaseIsNotRehearsed() throws InterruptedException {
         upgrade(3, model -> model.node(3).isEarlierRelease = true)
-                .undisturbed(
-                        run -> {
-                            assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertThat(run.operation().result())
-                                    .contains("db3 runs an earlier release");
-                        });
+                .undisturbed(run -> {
+                    assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertThat(run.operation().result()).contains("db3 runs an earlier release");
+                });
     }
 
     @Test
     @Tag("slow")
     void aFailingArchivePreventsAnUpgradeButNotARollback() throws InterruptedException {
         upgrade(2, _ -> {})
-                .afterEveryCrash(
-                        run -> {
-                            boolean isInTime =
-                                    !run.model().wasStopped || !run.model().isLastWalArchived;
-                            run.model().archiveFails = true;
-                            run.finish();
-                            assertEnded(run, OLD, NEW);
-                            assertThat(isInTime && run.model().major() == NEW).isFalse();
-                        });
+                .afterEveryCrash(run -> {
+                    boolean isInTime = !run.model().wasStopped || !run.model().isLastWalArchived;
+                    run.model().archiveFails = true;
+                    run.finish();
+                    assertEnded(run, OLD, NEW);
+                    assertThat(isInTime && run.model().major() == NEW).isFalse();
+                });
         rollback(2, model -> model.archiveFails = true)
-                .undisturbed(
-                        run ->
-                                assertThat(run.operation().state())
-                                        .isEqualTo(OperationState.SUCCEEDED));
+                .undisturbed(run ->
+                        assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED));
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.tamada.features.api.link;
 import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The link between two regions. Annotations describe it, because the OpenAPI document is generated
 /// in the module of the endpoint, where the compiler cannot see the comments of this one.
@@ -162,8 +162,8 @@ public record RegionLink(
         JsonNode json = ApiJson.parse(item);
         try {
             return Stream.of("id", "name", "other", "primary")
-                            .allMatch(key -> json.path(key).isTextual())
-                    ? ApiJson.MAPPER.convertValue(json, RegionLink.class)
+                            .allMatch(key -> json.path(key).isString())
+                    ? ApiJson.convert(json, RegionLink.class)
                     : null;
         } catch (IllegalArgumentException _) {
             return null;

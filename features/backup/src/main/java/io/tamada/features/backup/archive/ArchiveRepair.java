@@ -41,6 +41,7 @@ final class ArchiveRepair {
 
     /// How often the settings of the repository are read while there is nothing to repair.
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(10);
+
     private static final Duration PUSH_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
 

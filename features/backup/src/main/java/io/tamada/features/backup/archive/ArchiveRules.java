@@ -165,27 +165,17 @@ final class ArchiveRules {
         long size = target.segmentSize();
         List<BackupEntry> backups = needingLaterWal(target.backups(), target);
         return source.archive().timelines().stream()
-                .flatMap(
-                        timeline ->
-                                source
-                                        .archive()
-                                        .along(new Ancestry(timeline, List.of()), size)
-                                        .stream()
-                                        .flatMap(
-                                                run ->
-                                                        LongStream.rangeClosed(
-                                                                        run.first(), run.last())
-                                                                .boxed())
-                                        .map(number -> new WalSegment(timeline, number, size)))
+                .flatMap(timeline ->
+                        source.archive().along(new Ancestry(timeline, List.of()), size).stream()
+                                .flatMap(run ->
+                                        LongStream.rangeClosed(run.first(), run.last()).boxed())
+                                .map(number -> new WalSegment(timeline, number, size)))
                 .filter(it -> !target.archive().contains(it))
-                .filter(
-                        it ->
-                                backups.stream()
-                                        .anyMatch(
-                                                backup ->
-                                                        backup.timeline() <= it.timeline()
-                                                                && backup.firstSegment().number()
-                                                                        <= it.number()));
+                .filter(it ->
+                        backups.stream()
+                                .anyMatch(backup ->
+                                        backup.timeline() <= it.timeline()
+                                                && backup.firstSegment().number() <= it.number()));
     }
 
     /// Retention removes the WAL after an old kept backup on purpose.
@@ -211,11 +201,10 @@ final class ArchiveRules {
         }
         return gaps.entrySet().stream()
                 .filter(it -> it.getKey() < end)
-                .map(
-                        it ->
-                                new ReportedGaps.GapSpan(
-                                        ancestry.segment(it.getKey(), size).toString(),
-                                        ancestry.segment(it.getValue(), size).toString()))
+                .map(it ->
+                        new ReportedGaps.GapSpan(
+                                ancestry.segment(it.getKey(), size).toString(),
+                                ancestry.segment(it.getValue(), size).toString()))
                 .toList();
     }
 }

@@ -104,9 +104,8 @@ public record Ancestry(int timeline, List<TimelineFork> forks) {
     public boolean includes(BackupEntry backup) {
         return backup.timeline() == timeline
                 || forks.stream()
-                        .anyMatch(
-                                fork ->
-                                        fork.parent() == backup.timeline()
-                                                && !backup.stopLsn().isAfter(fork.position()));
+                        .anyMatch(fork ->
+                                fork.parent() == backup.timeline()
+                                        && !backup.stopLsn().isAfter(fork.position()));
     }
 }

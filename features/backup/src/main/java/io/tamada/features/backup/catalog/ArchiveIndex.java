@@ -52,13 +52,12 @@ public final class ArchiveIndex {
         SegmentRun run = run(segment);
         long missing = run == null ? segment.number() : run.last() + 1;
         var copy = new ArchiveIndex();
-        runs.forEach(
-                (timeline, all) -> {
-                    var kept = timeline == segment.timeline() ? all.headMap(missing, false) : all;
-                    if (!kept.isEmpty()) {
-                        copy.runs.put(timeline, new TreeMap<>(kept));
-                    }
-                });
+        runs.forEach((timeline, all) -> {
+            var kept = timeline == segment.timeline() ? all.headMap(missing, false) : all;
+            if (!kept.isEmpty()) {
+                copy.runs.put(timeline, new TreeMap<>(kept));
+            }
+        });
         return copy;
     }
 

@@ -60,10 +60,9 @@ public record DivergedTimeline(
         Catalog extended =
                 version.withHistories(histories).withArchive(version.archive().plus(segments));
         Ancestry known = extended.ancestry(ancestry.timeline());
-        return extended.without(
-                backup ->
-                        !version.systemId().equals(systemId)
-                                || !known.includes(backup)
-                                || backup.stopLsn().isAfter(fork));
+        return extended.without(backup ->
+                !version.systemId().equals(systemId)
+                        || !known.includes(backup)
+                        || backup.stopLsn().isAfter(fork));
     }
 }

@@ -148,12 +148,10 @@ public record RecoveryWindow(List<RecoveryRange> ranges, List<WalGap> gaps, bool
             Catalog catalog, BackupEntry backup, ArchiveIndex.SegmentRun run) {
         return catalog.backups().stream().anyMatch(it -> it.lastSegment().number() == run.last())
                 && catalog.backups().stream()
-                        .anyMatch(
-                                it ->
-                                        it.isKept()
-                                                && (it.equals(backup)
-                                                        || backup.references()
-                                                                .contains(it.label())));
+                        .anyMatch(it ->
+                                it.isKept()
+                                        && (it.equals(backup)
+                                                || backup.references().contains(it.label())));
     }
 
     private static Instant latest(Instant a, Instant b) {

@@ -86,10 +86,8 @@ public record Retention(List<String> expired, Map<String, WalSegment> walEnds) {
                     || kept.stream().noneMatch(it -> needs(backup, it))) {
                 end = null;
             } else if (archive.timelines().stream()
-                    .noneMatch(
-                            it ->
-                                    archive.contains(
-                                            new WalSegment(it, last.number() + 1, last.size())))) {
+                    .noneMatch(it ->
+                            archive.contains(new WalSegment(it, last.number() + 1, last.size())))) {
                 end = last;
             } else if (end != null && !Objects.equals(archive.run(last), archive.run(end))) {
                 end = null;

@@ -233,16 +233,14 @@ final class ChangeFinder {
             losses.add(new Loss(ChangeKind.DROP_DATABASE, file, null, 0, stop));
         }
         Lsn firstLock = work.locks.isEmpty() ? null : Collections.min(work.locks.values());
-        work.deleted.forEach(
-                (file, count) -> {
-                    Relation table = firstLock == null ? null : catalogs.relation(file);
-                    Lsn stop =
-                            table == null
-                                    ? firstLock
-                                    : work.locks.get(
-                                            new DatabaseObject(file.database(), table.oid()));
-                    losses.add(new Loss(ChangeKind.DELETE, file, null, count, stop));
-                });
+        work.deleted.forEach((file, count) -> {
+            Relation table = firstLock == null ? null : catalogs.relation(file);
+            Lsn stop =
+                    table == null
+                            ? firstLock
+                            : work.locks.get(new DatabaseObject(file.database(), table.oid()));
+            losses.add(new Loss(ChangeKind.DELETE, file, null, count, stop));
+        });
         Set<Integer> newOids = new HashSet<>();
         Set<Integer> newNodes = new HashSet<>();
         Set<Integer> knownNodes = new HashSet<>();
@@ -292,14 +290,11 @@ final class ChangeFinder {
         List<Loss> losses = new ArrayList<>(commit.losses());
         // The first test spares the primary a query for every small transaction.
         if (deletedRows(losses) >= minRows) {
-            losses.removeIf(
-                    loss -> {
-                        Relation table =
-                                loss.kind() == ChangeKind.DELETE
-                                        ? catalogs.relation(loss.file())
-                                        : null;
-                        return table != null && !table.isUserTable();
-                    });
+            losses.removeIf(loss -> {
+                Relation table =
+                        loss.kind() == ChangeKind.DELETE ? catalogs.relation(loss.file()) : null;
+                return table != null && !table.isUserTable();
+            });
         }
         if (deletedRows(losses) < minRows) {
             losses.removeIf(loss -> loss.kind() == ChangeKind.DELETE);

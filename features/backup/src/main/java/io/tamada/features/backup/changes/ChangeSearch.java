@@ -69,10 +69,8 @@ public record ChangeSearch(
             for (RecoveryWindow.WalGap gap : window.gaps()) {
                 boolean endsEarlier =
                         window.ranges().stream()
-                                .anyMatch(
-                                        it ->
-                                                it.from().isAfter(gap.after())
-                                                        && it.from().isBefore(from));
+                                .anyMatch(it ->
+                                        it.from().isAfter(gap.after()) && it.from().isBefore(from));
                 if (gap.after().isBefore(to) && !endsEarlier) {
                     warnings.add(
                             "The archive lacks the WAL from %s to %s."

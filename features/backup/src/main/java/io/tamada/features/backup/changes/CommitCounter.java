@@ -216,11 +216,10 @@ public final class CommitCounter {
         OpenTransaction work = open.remove(xid);
         if (work != null) {
             openEntries -= 1 + work.files.size();
-            work.files.forEach(
-                    (key, changes) ->
-                            all.files
-                                    .computeIfAbsent(key, _ -> new FileChanges(changes.file))
-                                    .add(changes));
+            work.files.forEach((key, changes) ->
+                    all.files
+                            .computeIfAbsent(key, _ -> new FileChanges(changes.file))
+                            .add(changes));
             all.hasOtherChanges |= work.hasOtherChanges;
             all.hasAnalyzed |= work.hasAnalyzed;
         }

@@ -145,6 +145,7 @@ record BackupRestore(
     }
 
     @Override
+    @SuppressWarnings("RefactorSwitch")
     public ArchiveEnd fetchWal(CloneFacts facts, Path directory)
             throws IOException, InterruptedException {
         try {

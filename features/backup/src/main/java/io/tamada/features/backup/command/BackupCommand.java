@@ -1,6 +1,5 @@
 package io.tamada.features.backup.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
@@ -37,6 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The command `tamada backup`, and its short subcommands.
 @HelpGroup(CommandGroup.BACKUP)
@@ -229,10 +229,9 @@ public final class BackupCommand extends DcsCommand {
             print(
                     BackupText.list(
                             overview.backups().stream()
-                                    .filter(
-                                            it ->
-                                                    it.label().equals(exact)
-                                                            || it.references().contains(exact))
+                                    .filter(it ->
+                                            it.label().equals(exact)
+                                                    || it.references().contains(exact))
                                     .toList(),
                             overview));
             var request = new DeleteOperation.DeleteRequest(exact);
@@ -287,7 +286,7 @@ public final class BackupCommand extends DcsCommand {
                 String command =
                         editor.values(List.of(SetupRules.ARCHIVE_COMMAND))
                                 .path(SetupRules.ARCHIVE_COMMAND)
-                                .asText();
+                                .asString("");
                 if (!command.equals(ManagedArchiveCommand.ARCHIVE)) {
                     // The user has replaced the command in the meantime.
                     values.remove(SetupRules.ARCHIVE_COMMAND);

@@ -28,21 +28,18 @@ final class BackupText {
         }
         List<List<String>> rows =
                 backups.stream()
-                        .map(
-                                backup ->
-                                        List.of(
-                                                backup.label(),
-                                                backup.type(),
-                                                RestoreTargets.shown(backup.finishedAt()),
-                                                Integer.toString(backup.timeline()),
-                                                ReadableUnits.bytes(backup.databaseBytes()),
-                                                ReadableUnits.bytes(backup.storedBytes()),
-                                                formerVersion(backup.postgresMajor(), overview)
-                                                        + (backup.keep() ? "(kept) " : "")
-                                                        + (backup.pageErrors()
-                                                                ? "(page errors) "
-                                                                : "")
-                                                        + backup.note()))
+                        .map(backup ->
+                                List.of(
+                                        backup.label(),
+                                        backup.type(),
+                                        RestoreTargets.shown(backup.finishedAt()),
+                                        Integer.toString(backup.timeline()),
+                                        ReadableUnits.bytes(backup.databaseBytes()),
+                                        ReadableUnits.bytes(backup.storedBytes()),
+                                        formerVersion(backup.postgresMajor(), overview)
+                                                + (backup.keep() ? "(kept) " : "")
+                                                + (backup.pageErrors() ? "(page errors) " : "")
+                                                + backup.note()))
                         .toList();
         return new TextTable(
                         "",

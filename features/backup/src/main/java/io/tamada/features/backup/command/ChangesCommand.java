@@ -181,10 +181,9 @@ final class ChangesCommand extends DcsCommand {
                 + report.changes().stream()
                         .filter(it -> it.committedAt().equals(latest) && it.at() != null)
                         .findFirst()
-                        .map(
-                                it ->
-                                        "To read the data as it was before the last of these transactions, run:\n  %s restore --to-dir /var/tmp/rescue --read-only --at %s\nTo recover from several changes, begin with the earliest target, and then move forward.\n"
-                                                .formatted(program, target(it)))
+                        .map(it ->
+                                "To read the data as it was before the last of these transactions, run:\n  %s restore --to-dir /var/tmp/rescue --read-only --at %s\nTo recover from several changes, begin with the earliest target, and then move forward.\n"
+                                        .formatted(program, target(it)))
                         .orElse("");
     }
 

@@ -135,15 +135,15 @@ final class InPlaceRestore {
     private static String describe(
             String scope, InPlaceRestoreRequest request, RestorePreview preview) {
         return """
-                Cluster:  %s
-                Target:   %s, along timeline %d
-                Backup:   %s (%s)
+        Cluster:  %s
+        Target:   %s, along timeline %d
+        Backup:   %s (%s)
 
-                Every change after the target is rolled back, in all databases and on all members.
-                That includes what clients commit until the servers are stopped. The archived state
-                before the restore stays in the repository, and can be restored again.
+        Every change after the target is rolled back, in all databases and on all members.
+        That includes what clients commit until the servers are stopped. The archived state
+        before the restore stays in the repository, and can be restored again.
 
-                """
+        """
                 .formatted(
                         scope,
                         request.shown(),

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
@@ -38,6 +37,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The command `tamada backup setup`. It stores the secrets and, if necessary, turns on
 /// `archive_mode`. The durable operation `backup-setup` does the rest.

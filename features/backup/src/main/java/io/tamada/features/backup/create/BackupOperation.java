@@ -1,6 +1,5 @@
 package io.tamada.features.backup.create;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -15,6 +14,7 @@ import io.tamada.platform.dependency.ClusterResource;
 import io.tamada.rest.api.AccessRole;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `backup`, which takes a backup and then applies the retention period.
 public record BackupOperation(RepositoryNumber number, TakeBackupStep takeBackup, ExpireStep expire)

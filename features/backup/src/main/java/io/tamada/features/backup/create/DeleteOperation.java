@@ -1,6 +1,5 @@
 package io.tamada.features.backup.create;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.api.ClusterAccess;
@@ -28,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `backup-delete`, which removes a backup with the backups that depend on it
 /// and the WAL that no other backup needs.

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.create;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.time.Durations;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `backup-expire`, which applies a retention period without taking a backup first.
 public record ExpireOperation(

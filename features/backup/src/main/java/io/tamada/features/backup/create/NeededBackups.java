@@ -36,24 +36,21 @@ record NeededBackups(Map<String, String> conflicts) {
                 .filter(version -> !version.backups().isEmpty())
                 .forEach(version -> versions.put(version.systemId(), version));
         Map<String, String> conflicts = new HashMap<>();
-        versions.forEach(
-                (system, version) -> {
-                    ClusterResource resource = ClusterResource.lastBackup(system);
-                    if (dependencies.includes(resource)) {
-                        BackupEntry last = baseOfLastState(version);
-                        Stream.concat(Stream.of(last.label()), last.references().stream())
-                                .forEach(
-                                        label ->
-                                                conflicts.put(
-                                                        label,
-                                                        Objects.requireNonNull(
-                                                                dependencies.conflict(
-                                                                        resource,
-                                                                        "The backup %s cannot be removed"
-                                                                                .formatted(
-                                                                                        label)))));
-                    }
-                });
+        versions.forEach((system, version) -> {
+            ClusterResource resource = ClusterResource.lastBackup(system);
+            if (dependencies.includes(resource)) {
+                BackupEntry last = baseOfLastState(version);
+                Stream.concat(Stream.of(last.label()), last.references().stream())
+                        .forEach(label ->
+                                conflicts.put(
+                                        label,
+                                        Objects.requireNonNull(
+                                                dependencies.conflict(
+                                                        resource,
+                                                        "The backup %s cannot be removed"
+                                                                .formatted(label)))));
+            }
+        });
         return new NeededBackups(conflicts);
     }
 

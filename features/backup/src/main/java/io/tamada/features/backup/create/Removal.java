@@ -1,6 +1,5 @@
 package io.tamada.features.backup.create;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ReadableUnits;
 import io.tamada.features.backup.catalog.RestoreTargets;
 import io.tamada.features.backup.catalog.Retention;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /// Finds and removes the files that a [Retention] gives up.
 ///
@@ -72,7 +72,7 @@ final class Removal {
             throws BackupException, InterruptedException {
         Removal removal = new Removal(pgBackRest.withLowPriority(), retention.expired());
         StanzaInfo info = StanzaInfo.of(pgBackRest);
-        if (info.backups().isEmpty() && info.stanza().at("/status/code").asInt() != 2) {
+        if (info.backups().isEmpty() && info.stanza().at("/status/code").asInt(0) != 2) {
             throw new BackupException("The list of backups cannot be read.");
         }
         List<String> listed = info.backups().stream().map(ListedBackup::label).toList();
@@ -85,7 +85,7 @@ final class Removal {
         JsonNode versions = info.stanza().path("db");
         for (int i = 0; i < versions.size(); i++) {
             JsonNode id = versions.path(i).path("id");
-            String name = versions.path(i).path("version").asText() + "-" + id.asText();
+            String name = versions.path(i).path("version").asString("") + "-" + id.asString("");
             List<WalRange> needed = needed(info.backupsOf(versions.path(i)), retention);
             // The present version keeps its WAL while it waits for its first backup.
             if (archives.contains(name) && (!needed.isEmpty() || i < versions.size() - 1)) {
@@ -207,7 +207,7 @@ final class Removal {
         ApiJson.parse(
                         pgBackRest.run(
                                 PgBackRest.SHORT_TIMEOUT, "repo-ls", "--output=json", directory))
-                .forEachEntry((name, file) -> sizes.put(name, file.path("size").asLong()));
+                .forEachEntry((name, file) -> sizes.put(name, file.path("size").asLong(0)));
         return sizes;
     }
 }

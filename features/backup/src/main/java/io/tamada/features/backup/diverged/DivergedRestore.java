@@ -68,10 +68,9 @@ public record DivergedRestore(KeptWal kept, WalContents contents, DivergedTimeli
     static DivergedTimeline timelineOf(KeptWal kept) throws IOException {
         List<Ancestry.TimelineFork> forks =
                 kept.history().entries().stream()
-                        .map(
-                                it ->
-                                        new Ancestry.TimelineFork(
-                                                it.timeline().id(), it.switchPoint(), it.reason()))
+                        .map(it ->
+                                new Ancestry.TimelineFork(
+                                        it.timeline().id(), it.switchPoint(), it.reason()))
                         .toList();
         List<SegmentFile> segments = kept.segments();
         return new DivergedTimeline(

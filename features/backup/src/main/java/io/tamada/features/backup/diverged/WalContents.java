@@ -1,6 +1,5 @@
 package io.tamada.features.backup.diverged;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.tamada.features.backup.changes.CommitSummary;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.diverged.KeptWal;
@@ -10,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// What the kept WAL of one timeline contains. It is stored next to that WAL.
 ///
@@ -26,7 +26,7 @@ public record WalContents(Instant keptAt, CommitSummary commits, List<String> om
         String json = DurableFiles.readOrNull(file(kept));
         try {
             return json == null ? null : ApiJson.MAPPER.readValue(json, WalContents.class);
-        } catch (JsonProcessingException damaged) {
+        } catch (JacksonException damaged) {
             return null;
         }
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.inplace;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `restore-in-place`, which rolls the whole cluster back.
 ///
@@ -58,15 +58,14 @@ public final class InPlaceRestoreOperation implements OperationKind {
     private StepAction optionalBackup(ClusterAccess cluster, TakeBackupStep backup) {
         return StepDefinition.of(backup)
                 .runsIf((_, _) -> cluster.isPrimaryLeader() || cluster.lastView().leader() == null)
-                .checkedBy(
-                        (operation, step) ->
-                                step.failures() > 0 || !cluster.isPrimaryLeader()
-                                        ? StepCheck.skip(
-                                                "No backup was taken. Run %s. %s"
-                                                        .formatted(
-                                                                number.command("backup create"),
-                                                                step.error()))
-                                        : backup.check(operation, step));
+                .checkedBy((operation, step) ->
+                        step.failures() > 0 || !cluster.isPrimaryLeader()
+                                ? StepCheck.skip(
+                                        "No backup was taken. Run %s. %s"
+                                                .formatted(
+                                                        number.command("backup create"),
+                                                        step.error()))
+                                : backup.check(operation, step));
     }
 
     public static PlanResult plan(

@@ -44,10 +44,9 @@ public final class InPlaceRules {
         }
         return view.members().stream()
                 .filter(member -> !member.isTamada())
-                .map(
-                        member ->
-                                "%s runs Patroni, which could promote the data that the restore discards. Replace it with Tamada first."
-                                        .formatted(member.name()))
+                .map(member ->
+                        "%s runs Patroni, which could promote the data that the restore discards. Replace it with Tamada first."
+                                .formatted(member.name()))
                 .findFirst()
                 .orElse(null);
     }
@@ -91,14 +90,12 @@ public final class InPlaceRules {
     /// Returns the names of the standbys that are expected to stream the restored timeline, but do
     /// not yet. A member that is never promoted may delay its replay on purpose.
     static List<String> rejoining(ClusterView view) {
-        return view.memberNames(
-                member ->
-                        !member.equals(view.leaderMember())
-                                && !member.tags().neverLeads()
-                                && !member.tags().noStream()
-                                && !member.hasGivenUpRejoining()
-                                && (!member.isStreaming()
-                                        || view.restore().excludes(member.timeline())));
+        return view.memberNames(member ->
+                !member.equals(view.leaderMember())
+                        && !member.tags().neverLeads()
+                        && !member.tags().noStream()
+                        && !member.hasGivenUpRejoining()
+                        && (!member.isStreaming() || view.restore().excludes(member.timeline())));
     }
 
     /// Whether pg_rewind may be running on this member, or may be about to. It fails halfway, and

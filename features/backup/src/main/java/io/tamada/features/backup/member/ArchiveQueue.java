@@ -39,55 +39,55 @@ public final class ArchiveQueue {
     /// @param processes the number of files that are archived at the same time.
     static String functions(int processes) {
         return """
-            queue=$directory/%s
-            processes=%d
+        queue=$directory/%s
+        processes=%d
 
-            # Every process of the queue has inherited the variable.
-            stop_queue() {
-                [ -d "$queue" ] || return 0
-                for pass in 1 2 3; do
-                    pids=$(grep -lszxF "TAMADA_ARCHIVE_QUEUE=$queue" /proc/[0-9]*/environ | cut -d/ -f3)
-                    [ -n "$pids" ] || break
-                    kill -KILL $pids 2>/dev/null
-                done
-                rm -rf "$queue"
-            }
-            if [ "$1" = %s ]; then
-                stop_queue
-                exit
-            fi
-            # The agent also runs this script for a server that has stopped or has become a standby.
-            { read -r pid && read -r _ && read -r started; } 2>/dev/null <postmaster.pid &&
-                kill -0 "$pid" 2>/dev/null && [ ! -e standby.signal ] || processes=1
-            # A restored server can write other contents under the names that a queue has stored.
-            spool=$queue/$pid-$started
-            [ "$processes" -gt 1 ] && [ -d "$spool" ] || stop_queue
+        # Every process of the queue has inherited the variable.
+        stop_queue() {
+            [ -d "$queue" ] || return 0
+            for pass in 1 2 3; do
+                pids=$(grep -lszxF "TAMADA_ARCHIVE_QUEUE=$queue" /proc/[0-9]*/environ | cut -d/ -f3)
+                [ -n "$pids" ] || break
+                kill -KILL $pids 2>/dev/null
+            done
+            rm -rf "$queue"
+        }
+        if [ "$1" = %s ]; then
+            stop_queue
+            exit
+        fi
+        # The agent also runs this script for a server that has stopped or has become a standby.
+        { read -r pid && read -r _ && read -r started; } 2>/dev/null <postmaster.pid &&
+            kill -0 "$pid" 2>/dev/null && [ ! -e standby.signal ] || processes=1
+        # A restored server can write other contents under the names that a queue has stored.
+        spool=$queue/$pid-$started
+        [ "$processes" -gt 1 ] && [ -d "$spool" ] || stop_queue
 
-            # The queue would also push a placeholder, so it is not used while a history file waits.
-            has_backlog() {
-                set -- pg_wal/archive_status/*.history.ready
-                [ ! -e "$1" ] || return
-                set -- pg_wal/archive_status/*.ready
-                [ $# -gt 1 ]
-            }
+        # The queue would also push a placeholder, so it is not used while a history file waits.
+        has_backlog() {
+            set -- pg_wal/archive_status/*.history.ready
+            [ ! -e "$1" ] || return
+            set -- pg_wal/archive_status/*.ready
+            [ $# -gt 1 ]
+        }
 
-            # After a failure, the caller archives the file directly, which also gives the cause.
-            push_through_queue() {
-                [ "$processes" -gt 1 ] && [ ! -e "$error_file" ] || return
-                [ -e "$spool/archive/$stanza/out/$name.ok" ] || has_backlog || return
-                mkdir -p "$spool" 2>/dev/null || return
-                attempts=0
-                while [ $((attempts += 1)) -le 200 ]; do
-                    output=$(export TAMADA_ARCHIVE_QUEUE="$queue" && call archive-push --archive-async --archive-timeout=3 \\
-                        --process-max="$processes" --spool-path="$spool" --lock-path="$spool" "$1")
-                    status=$?
-                    # The exit code 82 means that the file is still queued.
-                    [ "$status" -eq 82 ] || return "$status"
-                    require_owner
-                done
-                return 1
-            }
-            """
+        # After a failure, the caller archives the file directly, which also gives the cause.
+        push_through_queue() {
+            [ "$processes" -gt 1 ] && [ ! -e "$error_file" ] || return
+            [ -e "$spool/archive/$stanza/out/$name.ok" ] || has_backlog || return
+            mkdir -p "$spool" 2>/dev/null || return
+            attempts=0
+            while [ $((attempts += 1)) -le 200 ]; do
+                output=$(export TAMADA_ARCHIVE_QUEUE="$queue" && call archive-push --archive-async --archive-timeout=3 \\
+                    --process-max="$processes" --spool-path="$spool" --lock-path="$spool" "$1")
+                status=$?
+                # The exit code 82 means that the file is still queued.
+                [ "$status" -eq 82 ] || return "$status"
+                require_owner
+            done
+            return 1
+        }
+        """
                 .formatted(DIRECTORY, processes, STOP_ARGUMENT);
     }
 

@@ -1,8 +1,5 @@
 package io.tamada.features.backup.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ConfigChange;
 import io.tamada.core.port.ClusterStore.WriteResult;
 import io.tamada.core.port.ControlStore;
@@ -11,6 +8,9 @@ import io.tamada.rest.api.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Changes single settings in the dynamic configuration, and leaves all others as they are.
 public final class DynamicConfigEditor {

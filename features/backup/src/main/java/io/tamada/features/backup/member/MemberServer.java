@@ -110,13 +110,12 @@ public class MemberServer {
     public Map<String, String> connectionVariables() throws BackupException {
         InstanceSettings.DatabaseRole role = settings().roles().superuser();
         Map<String, String> variables = new HashMap<>();
-        LIBPQ_VARIABLES.forEach(
-                (option, variable) -> {
-                    String value = role.options().get(option);
-                    if (value != null) {
-                        variables.put(variable, value);
-                    }
-                });
+        LIBPQ_VARIABLES.forEach((option, variable) -> {
+            String value = role.options().get(option);
+            if (value != null) {
+                variables.put(variable, value);
+            }
+        });
         // A certificate rarely names the loopback address.
         var _ = variables.replace("PGSSLMODE", "verify-full", "verify-ca");
         variables.put("PGHOST", instance.sessions().localPlace().host());

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.api.link.RegionLink;
@@ -22,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Reads and writes the [OwnerRecord] of a repository, and collects the facts for [OwnerRules].
 public final class RepositoryOwnership {

@@ -1,6 +1,5 @@
 package io.tamada.features.backup.member;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.settings.RepositorySettings;
@@ -12,6 +11,7 @@ import io.tamada.features.operations.model.StepAction;
 import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// An operation on the second repository.
 ///

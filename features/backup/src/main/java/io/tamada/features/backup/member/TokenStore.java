@@ -1,6 +1,5 @@
 package io.tamada.features.backup.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.owner.OwnerTokens;
 import io.tamada.features.backup.repository.BackupException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// Keeps the cluster's [OwnerTokens] in etcd and in the state directory of every member. Each
 /// place restores the other, and neither is part of a backup or of a copy of the data directory.
@@ -89,7 +89,7 @@ public final class TokenStore {
             return json == null
                     ? OwnerTokens.NONE
                     : ApiJson.MAPPER.readValue(json, OwnerTokens.class);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             return OwnerTokens.NONE;
         } catch (IOException failure) {
             throw new BackupException("%s cannot be read: %s".formatted(file(), failure));

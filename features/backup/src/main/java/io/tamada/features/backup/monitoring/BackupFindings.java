@@ -217,14 +217,13 @@ final class BackupFindings {
                 .filter(backup -> backup.equals(last) || last.references().contains(backup.label()))
                 .filter(BackupDocument::pageErrors)
                 .findFirst()
-                .ifPresent(
-                        backup ->
-                                diagnosis.fail(
-                                        number.subject(BACKUPS),
-                                        "the backup %s has found pages with invalid checksums, so the database is damaged"
-                                                .formatted(backup.label()),
-                                        "run pg_amcheck on every member, and after the repair run %s --full"
-                                                .formatted(number.command("backup create"))));
+                .ifPresent(backup ->
+                        diagnosis.fail(
+                                number.subject(BACKUPS),
+                                "the backup %s has found pages with invalid checksums, so the database is damaged"
+                                        .formatted(backup.label()),
+                                "run pg_amcheck on every member, and after the repair run %s --full"
+                                        .formatted(number.command("backup create"))));
     }
 
     private void window(BackupOverview overview) {

@@ -88,11 +88,11 @@ record BackupPrompts(
     @Nullable RepositoryAccess destinationAfter(RepositoryAccess source) throws CommandException {
         String choices =
                 """
-            The original cluster may still be running, and two clusters must never write to one repository.
-              same  takes over %s, and locks the original out. Choose it only if the original is permanently stopped.
-              none  takes no backups, and never writes to that repository. Choose it for a rehearsal.
-              Another repository receives the backups of the new cluster only.\
-            """
+                The original cluster may still be running, and two clusters must never write to one repository.
+                  same  takes over %s, and locks the original out. Choose it only if the original is permanently stopped.
+                  none  takes no backups, and never writes to that repository. Choose it for a rehearsal.
+                  Another repository receives the backups of the new cluster only.\
+                """
                         .formatted(source.repository().location());
         String location = options.backupTo;
         if (location == null && dialogue == null) {

@@ -1,17 +1,12 @@
 package io.tamada.features.backup.newnode;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.SettingTrees;
 import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.features.api.SetupExtension.ProvidedData;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.setup.SetupRules;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.config.ManagedArchiveCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +17,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Derives the dynamic configuration of a restored cluster from that of its original.
 ///
@@ -75,16 +75,15 @@ record OriginalConfig(
         // The new cluster has another secret store, and may get another repository.
         SetupRules.repositorySettings(null).forEachEntry((key, _) -> remove(config, key));
         return new OriginalConfig(
-                new ObjectMapper()
-                        .convertValue(config, new TypeReference<Map<String, Object>>() {}),
+                Json.MAPPER.convertValue(config, new TypeReference<Map<String, Object>>() {}),
                 omitted,
                 hbaFile);
     }
 
     private static @Nullable ObjectNode parse(String json) {
         try {
-            return new ObjectMapper().readTree(json) instanceof ObjectNode config ? config : null;
-        } catch (JsonProcessingException _) {
+            return Json.MAPPER.readTree(json) instanceof ObjectNode config ? config : null;
+        } catch (JacksonException _) {
             return null;
         }
     }
@@ -103,14 +102,11 @@ record OriginalConfig(
                         SettingTrees.section(postgresql, "parameters"),
                         SettingTrees.section(
                                 postgresql, ConfiguredRole.PRIMARY.keyOf("parameters")))
-                .forEach(
-                        (name, value) -> {
-                            if (value != null) {
-                                values.put(
-                                        String.valueOf(name).toLowerCase(Locale.ROOT),
-                                        value.toString());
-                            }
-                        });
+                .forEach((name, value) -> {
+                    if (value != null) {
+                        values.put(String.valueOf(name).toLowerCase(Locale.ROOT), value.toString());
+                    }
+                });
         return values;
     }
 
@@ -132,10 +128,8 @@ record OriginalConfig(
             String key = role.keyOf("parameters");
             Map<Object, Object> own = new LinkedHashMap<>(SettingTrees.section(postgresql, key));
             if (own.keySet()
-                    .removeIf(
-                            name ->
-                                    changed.containsKey(
-                                            name.toString().toLowerCase(Locale.ROOT)))) {
+                    .removeIf(name ->
+                            changed.containsKey(name.toString().toLowerCase(Locale.ROOT)))) {
                 postgresql.put(key, own);
             }
         }

@@ -1,8 +1,8 @@
 package io.tamada.features.backup.owner;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.api.ApiJson;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The file in a repository that names the one cluster which may write to it.
 ///
@@ -27,16 +27,16 @@ public record OwnerRecord(
     /// Returns null if the text is not such a record.
     public static @Nullable OwnerRecord parse(String json) {
         JsonNode fields = ApiJson.parse(json);
-        String token = fields.path("token").asText();
+        String token = fields.path("token").asString("");
         return OwnerTokens.isToken(token)
                 ? new OwnerRecord(
-                        fields.path("cluster_id").asText(),
+                        fields.path("cluster_id").asString(""),
                         token,
-                        fields.path("location").asText(),
-                        fields.path("writer").asText(),
-                        fields.path("written_at").asText(),
-                        fields.path("region").asText(),
-                        fields.path("region_term").asInt())
+                        fields.path("location").asString(""),
+                        fields.path("writer").asString(""),
+                        fields.path("written_at").asString(""),
+                        fields.path("region").asString(""),
+                        fields.path("region_term").asInt(0))
                 : null;
     }
 }

@@ -41,6 +41,7 @@ record ProofClient(RecoveryServer server, Path output) {
 
     /// Runs SQL in `psql`, which an interrupt can end and which keeps results out of the heap. An
     /// error is reported only by its SQLSTATE, because its message can quote data.
+    @SuppressWarnings("InvalidParam")
     Tool.ToolResult psql(Map<String, String> login, String sql, Duration timeout)
             throws BackupException, InterruptedException {
         return run(

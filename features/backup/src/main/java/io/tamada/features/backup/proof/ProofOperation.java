@@ -1,6 +1,5 @@
 package io.tamada.features.backup.proof;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -20,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `backup-proof`, which proves by a real restore that the cluster can be recovered
 /// to the present. It holds the lock of backups, so nothing expires while it reads the repository.

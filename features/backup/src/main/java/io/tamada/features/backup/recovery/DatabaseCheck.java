@@ -159,14 +159,13 @@ final class DatabaseCheck {
             throws BackupException, InterruptedException {
         hasCommitted = null;
         var reader =
-                new WalReader(
-                        record -> {
-                            if (record.xid() == database.xid()
-                                    && record.resourceManager() == WalRecord.TRANSACTION
-                                    && record.time() != null) {
-                                hasCommitted = record.isCommit();
-                            }
-                        });
+                new WalReader(record -> {
+                    if (record.xid() == database.xid()
+                            && record.resourceManager() == WalRecord.TRANSACTION
+                            && record.time() != null) {
+                        hasCommitted = record.isCommit();
+                    }
+                });
         long size = plan.catalog().segmentSize();
         long end = Math.min(plan.end().value(), reached.value() + MAX_SEARCHED_BYTES);
         for (WalSegment segment = plan.ancestry().segment(reached.value() / size, size);

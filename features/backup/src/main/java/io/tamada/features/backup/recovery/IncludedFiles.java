@@ -70,6 +70,7 @@ final class IncludedFiles {
     }
 
     /// Returns the line itself unless it is a directive.
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> expand(Path file, String line, int depth) throws IOException {
         Matcher directive =
                 DIRECTIVE.matcher(

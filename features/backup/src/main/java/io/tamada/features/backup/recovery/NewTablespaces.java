@@ -46,13 +46,12 @@ final class NewTablespaces {
         var found = new NewTablespaces(site, plan);
         var wal = new ArchivedWal(site.pgBackRest(), plan.catalog().archiveDirectory());
         var reader =
-                new WalReader(
-                        record -> {
-                            found.hasEnded |= isBeyond(record, backup, stop);
-                            if (!found.hasEnded && !record.position().isBefore(first)) {
-                                found.add(record);
-                            }
-                        });
+                new WalReader(record -> {
+                    found.hasEnded |= isBeyond(record, backup, stop);
+                    if (!found.hasEnded && !record.position().isBefore(first)) {
+                        found.add(record);
+                    }
+                });
         long size = plan.catalog().segmentSize();
         for (long number = first.value() / size;
                 !found.hasEnded && number * size < plan.end().value();

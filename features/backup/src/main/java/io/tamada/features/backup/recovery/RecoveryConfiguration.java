@@ -193,13 +193,13 @@ final class RecoveryConfiguration {
     private String script() {
         return keptWalScript()
                 + """
-        %s --log-level-console=off --log-level-stderr=error archive-get "$1" "$2"
-        case $? in
-        0) ;;
-        1) echo "%s$1" >&2; exit 1 ;;
-        *) echo "%s$1" >&2; exit 255 ;;
-        esac
-        """
+                %s --log-level-console=off --log-level-stderr=error archive-get "$1" "$2"
+                case $? in
+                0) ;;
+                1) echo "%s$1" >&2; exit 1 ;;
+                *) echo "%s$1" >&2; exit 255 ;;
+                esac
+                """
                         .formatted(
                                 site.pgBackRest().shellCommand(),
                                 RecoveryLog.ABSENT,
@@ -210,9 +210,9 @@ final class RecoveryConfiguration {
     private String keptWalScript() {
         return plan.target() instanceof RestoreTarget.EndOfDivergedWal(Path directory, _)
                 ? """
-                  kept=%s/"$1"
-                  if [ -f "$kept" ]; then cp "$kept" "$2" || exit 255; exit 0; fi
-                  """
+                kept=%s/"$1"
+                if [ -f "$kept" ]; then cp "$kept" "$2" || exit 255; exit 0; fi
+                """
                         .formatted(ShellWord.of(directory))
                 : "";
     }
@@ -221,16 +221,13 @@ final class RecoveryConfiguration {
     /// the cluster from starting or from accepting clients on this machine.
     List<Adjustment> unavailable(RecoveryServer server) {
         List<Adjustment> found = new ArrayList<>();
-        kept.forEach(
-                (name, value) -> {
-                    String reason =
-                            overrides.containsKey(name)
-                                    ? null
-                                    : whyUnavailable(name, value, server);
-                    if (reason != null) {
-                        found.add(new Adjustment(name, null, reason));
-                    }
-                });
+        kept.forEach((name, value) -> {
+            String reason =
+                    overrides.containsKey(name) ? null : whyUnavailable(name, value, server);
+            if (reason != null) {
+                found.add(new Adjustment(name, null, reason));
+            }
+        });
         return found;
     }
 

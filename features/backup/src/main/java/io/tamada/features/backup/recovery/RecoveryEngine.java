@@ -43,6 +43,7 @@ public final class RecoveryEngine implements AutoCloseable {
     private final BackupFiles files;
     private final List<RecoveryParameters.Adjustment> adjustments = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
+
     /// These locations of tablespaces were unused until this recovery wrote to them.
     private final List<Path> filledLocations = new ArrayList<>();
 

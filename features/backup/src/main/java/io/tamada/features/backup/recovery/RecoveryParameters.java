@@ -226,12 +226,11 @@ public final class RecoveryParameters {
                 "max_wal_size",
                 Math.max(purpose.isTemporary() ? 256 : 1024, 4 * (segmentSize >> 20)) + "MB");
         // Only a hot standby needs every limit to be as high as on the primary.
-        limits.forEach(
-                (name, limit) -> {
-                    if (isStandby || name.equals(PREPARED)) {
-                        raise(values, name, limit);
-                    }
-                });
+        limits.forEach((name, limit) -> {
+            if (isStandby || name.equals(PREPARED)) {
+                raise(values, name, limit);
+            }
+        });
         raise(values, origins.parameter(), origins.limitForRecovery());
         values.putAll(overrides);
         values.put("hot_standby", isStandby ? "on" : "off");

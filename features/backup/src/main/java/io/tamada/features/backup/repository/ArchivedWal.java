@@ -116,14 +116,13 @@ public final class ArchivedWal {
         boolean _ =
                 read(
                         segment,
-                        new WalReader(
-                                record -> {
-                                    Instant time = record.time();
-                                    Instant known = latest.get();
-                                    if (time != null && (known == null || time.isAfter(known))) {
-                                        latest.set(time);
-                                    }
-                                }));
+                        new WalReader(record -> {
+                            Instant time = record.time();
+                            Instant known = latest.get();
+                            if (time != null && (known == null || time.isAfter(known))) {
+                                latest.set(time);
+                            }
+                        }));
         return latest.get();
     }
 }

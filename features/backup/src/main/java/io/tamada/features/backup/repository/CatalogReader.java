@@ -1,9 +1,5 @@
 package io.tamada.features.backup.repository;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.io.NumberInput;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.wal.Lsn;
 import io.tamada.features.backup.catalog.Ancestry;
 import io.tamada.features.backup.catalog.ArchiveIndex;
@@ -28,6 +24,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.io.NumberInput;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 
 /// Reads the [Catalog] of a repository. It lists the archive itself, because `pgbackrest info`
 /// names only the first and the last segment, and `pgbackrest verify` accepts a missing one.
@@ -88,10 +90,9 @@ public final class CatalogReader {
         List<ListedBackup> backups = info.backupsOf(database);
         long size =
                 backups.stream()
-                        .map(
-                                it ->
-                                        NumberInput.parseAsLong(
-                                                it.annotations().get(BackupEntry.SEGMENT_SIZE), 0))
+                        .map(it ->
+                                NumberInput.parseAsLong(
+                                        it.annotations().get(BackupEntry.SEGMENT_SIZE), 0))
                         .filter(bytes -> Long.bitCount(bytes) == 1)
                         .findFirst()
                         .orElse(WalSegment.DEFAULT_SIZE);
@@ -99,8 +100,8 @@ public final class CatalogReader {
                 "archive/%s/%s-%s"
                         .formatted(
                                 pgBackRest.config().stanza(),
-                                database.path("version").asText(),
-                                database.path("id").asText());
+                                database.path("version").asString(""),
+                                database.path("id").asString(""));
         Listing listing =
                 pgBackRest.run(
                         LISTING_TIMEOUT,
@@ -112,8 +113,8 @@ public final class CatalogReader {
         }
         var listed =
                 new Catalog(
-                        database.path("system-id").asText(),
-                        database.path("version").asInt(),
+                        database.path("system-id").asString(""),
+                        database.path("version").asInt(0),
                         entries,
                         listing.archive(),
                         histories(listing.histories()),
@@ -142,7 +143,7 @@ public final class CatalogReader {
                                     config.repository().location(),
                                     pgBackRest.summarize(
                                             status.path("message")
-                                                    .asText(
+                                                    .asString(
                                                             "The list of backups is encrypted or damaged."))));
         }
     }
@@ -173,11 +174,12 @@ public final class CatalogReader {
 
     private static Listing listing(Path output, String directory, long size) throws IOException {
         Listing listing = new Listing(new ArchiveIndex(), new ArrayList<>());
-        try (JsonParser parser = BoundedJson.factory().build().createParser(output.toFile())) {
+        try (JsonParser parser =
+                BoundedJson.factory()
+                        .build()
+                        .createParser(ObjectReadContext.empty(), output.toFile())) {
             var _ = parser.nextToken();
-            for (String name = parser.nextFieldName();
-                    name != null;
-                    name = parser.nextFieldName()) {
+            for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                 var _ = parser.nextToken();
                 JsonNode file =
                         ApiJson.MAPPER
@@ -196,9 +198,11 @@ public final class CatalogReader {
                                     new HistoryFile(
                                             directory + "/" + name,
                                             Integer.parseInt(history.group(1), 16),
-                                            file.path("size").asLong()));
+                                            file.path("size").asLong(0)));
                 }
             }
+        } catch (JacksonException e) {
+            throw new IOException(e.getMessage(), e);
         }
         return listing;
     }

@@ -45,10 +45,9 @@ public record PgBackRestProgram(Path path, int minor, PgBackRest.CommandLauncher
                         .map(directory -> Path.of(directory, "pgbackrest"))
                         .filter(file -> file.isAbsolute() && Files.isExecutable(file))
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new BackupException(
-                                                "pgBackRest is not installed. Install the package pgbackrest."));
+                        .orElseThrow(() ->
+                                new BackupException(
+                                        "pgBackRest is not installed. Install the package pgbackrest."));
         try {
             Matcher version =
                     VERSION.matcher(ShortCommand.run(List.of(path.toString(), "version"), ""));

@@ -218,6 +218,7 @@ public record Repository(
     }
 
     /// Returns the options of pgBackRest that locate the repository.
+    @SuppressWarnings("MixedMutabilityReturnType")
     Map<String, String> options() {
         Matcher url = url(location);
         if (!url.matches()) {

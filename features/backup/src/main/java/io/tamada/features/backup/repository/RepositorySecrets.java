@@ -1,6 +1,5 @@
 package io.tamada.features.backup.repository;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.api.ApiJson;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The secrets of a repository. An empty value means that there is none.
 ///
@@ -51,11 +51,10 @@ public record RepositorySecrets(
     public static RepositorySecrets of(
             Repository repository, Function<String, ? extends @Nullable String> values) {
         List<String> keys = keyNames(repository);
-        return read(
-                name ->
-                        keys.contains(name) || name.equals("passphrase")
-                                ? Objects.requireNonNullElse(values.apply(name), "")
-                                : "");
+        return read(name ->
+                keys.contains(name) || name.equals("passphrase")
+                        ? Objects.requireNonNullElse(values.apply(name), "")
+                        : "");
     }
 
     /// Returns the names of the keys without which this repository cannot be used.
@@ -100,7 +99,7 @@ public record RepositorySecrets(
 
     public static RepositorySecrets decode(String json) {
         JsonNode fields = ApiJson.parse(json);
-        return read(name -> fields.path(name).asText());
+        return read(name -> fields.path(name).asString(""));
     }
 
     public String encode() {

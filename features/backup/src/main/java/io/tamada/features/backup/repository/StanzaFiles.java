@@ -21,7 +21,7 @@ public record StanzaFiles(PgBackRest pgBackRest) {
                 .stanza()
                 .path("db")
                 .valueStream()
-                .map(it -> it.path("system-id").asText())
+                .map(it -> it.path("system-id").asString(""))
                 .toList();
     }
 

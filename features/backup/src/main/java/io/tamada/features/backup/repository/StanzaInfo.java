@@ -1,12 +1,5 @@
 package io.tamada.features.backup.repository;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -21,6 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The output of `pgbackrest info`. It is read one backup at a time, because the JSON tree of a
 /// few thousand backups would fill the heap.
@@ -60,7 +61,7 @@ public record StanzaInfo(JsonNode stanza, List<ListedBackup> backups) {
     /// @param database an entry of the stanza's field `db`.
     public List<ListedBackup> backupsOf(JsonNode database) {
         return backups.stream()
-                .filter(it -> it.databaseId() == database.path("id").asInt())
+                .filter(it -> it.databaseId() == database.path("id").asInt(0))
                 .toList();
     }
 
@@ -75,7 +76,7 @@ public record StanzaInfo(JsonNode stanza, List<ListedBackup> backups) {
             boolean hasStanza =
                     parser.nextToken() == JsonToken.START_ARRAY
                             && parser.nextToken() == JsonToken.START_OBJECT;
-            while (hasStanza && parser.nextToken() == JsonToken.FIELD_NAME) {
+            while (hasStanza && parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("backup")) {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -85,7 +86,9 @@ public record StanzaInfo(JsonNode stanza, List<ListedBackup> backups) {
                     stanza.set(name, VALUES.readTree(parser));
                 }
             }
-        } catch (JsonProcessingException _) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException _) {
             // Without the right passphrase, pgBackRest quotes encrypted bytes.
             return new StanzaInfo(stanza.removeAll(), List.of());
         }
@@ -98,27 +101,26 @@ public record StanzaInfo(JsonNode stanza, List<ListedBackup> backups) {
         UnaryOperator<String> shared = text -> texts.computeIfAbsent(text, _ -> text);
         Map<String, String> annotations = new HashMap<>();
         json.path("annotation")
-                .forEachEntry(
-                        (key, value) ->
-                                annotations.put(shared.apply(key), shared.apply(value.asText())));
+                .forEachEntry((key, value) ->
+                        annotations.put(shared.apply(key), shared.apply(value.asString(""))));
         return new ListedBackup(
-                shared.apply(json.path("label").asText()),
-                shared.apply(json.path("type").asText()),
-                json.at("/database/id").asInt(),
+                shared.apply(json.path("label").asString("")),
+                shared.apply(json.path("type").asString("")),
+                json.at("/database/id").asInt(0),
                 List.copyOf(
                         json.path("reference")
                                 .valueStream()
-                                .map(JsonNode::asText)
+                                .map(item -> item.asString(""))
                                 .map(shared)
                                 .toList()),
-                Instant.ofEpochSecond(json.at("/timestamp/start").asLong()),
-                Instant.ofEpochSecond(json.at("/timestamp/stop").asLong()),
-                json.at("/archive/start").asText(""),
-                json.at("/archive/stop").asText(""),
-                json.at("/lsn/stop").textValue(),
-                json.at("/info/size").asLong(),
-                json.at("/info/repository/delta").asLong(),
-                json.path("error").asBoolean(),
+                Instant.ofEpochSecond(json.at("/timestamp/start").asLong(0)),
+                Instant.ofEpochSecond(json.at("/timestamp/stop").asLong(0)),
+                json.at("/archive/start").asString(""),
+                json.at("/archive/stop").asString(""),
+                json.at("/lsn/stop").stringValue(null),
+                json.at("/info/size").asLong(0),
+                json.at("/info/repository/delta").asLong(0),
+                json.path("error").asBoolean(false),
                 Map.copyOf(annotations));
     }
 }

@@ -91,16 +91,15 @@ final class WalTimesReader {
             throws BackupException, InterruptedException {
         List<Instant> found = new ArrayList<>();
         var reader =
-                new WalReader(
-                        record -> {
-                            Instant time = record.time();
-                            if (found.isEmpty()
-                                    && time != null
-                                    && time.isAfter(after)
-                                    && !record.position().isBefore(fork.position())) {
-                                found.add(time);
-                            }
-                        });
+                new WalReader(record -> {
+                    Instant time = record.time();
+                    if (found.isEmpty()
+                            && time != null
+                            && time.isAfter(after)
+                            && !record.position().isBefore(fork.position())) {
+                        found.add(time);
+                    }
+                });
         long first = fork.position().value() / catalog.segmentSize();
         for (int i = 0; i < MAX_SEGMENTS_AFTER_ROLLBACK && found.isEmpty(); i++) {
             WalSegment segment = ancestry.segment(first + i, catalog.segmentSize());

@@ -68,17 +68,16 @@ public final class DiskSpaceWatch {
                 Thread.ofPlatform()
                         .daemon()
                         .name("disk-space-watch")
-                        .start(
-                                () -> {
-                                    while (!isDecided.get() && freeBytes.getAsLong() >= reserve) {
-                                        LockSupport.parkNanos(INTERVAL.toNanos());
-                                    }
-                                    synchronized (isDecided) {
-                                        if (!isDecided.getAndSet(true)) {
-                                            worker.interrupt();
-                                        }
-                                    }
-                                });
+                        .start(() -> {
+                            while (!isDecided.get() && freeBytes.getAsLong() >= reserve) {
+                                LockSupport.parkNanos(INTERVAL.toNanos());
+                            }
+                            synchronized (isDecided) {
+                                if (!isDecided.getAndSet(true)) {
+                                    worker.interrupt();
+                                }
+                            }
+                        });
         T result;
         try {
             result = work.run();

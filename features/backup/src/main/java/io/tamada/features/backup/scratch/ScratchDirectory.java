@@ -57,7 +57,7 @@ public record ScratchDirectory(Path root) {
     /// Returns null unless a restore of this release has finished here.
     public @Nullable ScratchState state() throws IOException {
         String json = DurableFiles.readOrNull(stateFile());
-        return json == null ? null : ApiJson.MAPPER.readValue(json, ScratchState.class);
+        return json == null ? null : ApiJson.read(json, ScratchState.class);
     }
 
     /// @param state null while the server is being moved to another target.

@@ -1,7 +1,5 @@
 package io.tamada.features.backup.settings;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -12,6 +10,8 @@ import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Reads the settings of either repository. The code that works with one repository serves the
 /// second through [#project], which puts its settings in the place of the first one's.
@@ -78,10 +78,9 @@ public final class RepositorySettings {
 
     private static List<SettingDefinition<?>> ofEachRepository() {
         return BackupSettings.DEFINITIONS.stream()
-                .filter(
-                        it ->
-                                !it.equals(BackupSettings.TIME_ZONE)
-                                        && !it.equals(BackupSettings.PROCESSES))
+                .filter(it ->
+                        !it.equals(BackupSettings.TIME_ZONE)
+                                && !it.equals(BackupSettings.PROCESSES))
                 .toList();
     }
 

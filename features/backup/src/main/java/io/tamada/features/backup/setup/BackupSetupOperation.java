@@ -1,6 +1,5 @@
 package io.tamada.features.backup.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
@@ -29,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `backup-setup`. It checks the members and the repository, enables archiving, and
 /// takes the first backup. If a step fails, the cluster returns to its previous configuration.

@@ -1,11 +1,11 @@
 package io.tamada.features.backup.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.backup.repository.Repository;
 import io.tamada.rest.api.ApiJson;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The parameters of the operation `backup-setup`. They contain no secret.
 ///
@@ -56,7 +56,9 @@ public record BackupSetupRequest(
         // Unlike the option, the parameter has the same default with and without an endpoint.
         return Repository.of(
                         Objects.requireNonNullElse(repository, ""),
-                        name -> fields.path(name).asText(name.endsWith("uri_style") ? "host" : ""))
+                        name ->
+                                fields.path(name)
+                                        .asString(name.endsWith("uri_style") ? "host" : ""))
                 .withCredentials(Objects.requireNonNullElse(credentials, ""));
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.features.backup.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.dcs.PatroniControlStore;
 import io.tamada.features.api.ClusterAccess;
 import io.tamada.features.backup.catalog.RepositoryNumber;
@@ -19,6 +17,8 @@ import io.tamada.rest.api.UnavailableException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Writes the repository and the archive parameters into the dynamic configuration. The undo action
 /// restores the previous values.
@@ -55,21 +55,19 @@ public record EnableArchivingStep(
 
     @Override
     public StepAction undo() {
-        return StepDefinition.ofRule(
-                operation -> {
-                    JsonNode previous = previous(operation);
-                    return previous == null || isInEffect(previous)
-                            ? StepMove.done("The previous configuration is in effect.")
-                            : StepMove.execute(
-                                    "Restoring the previous configuration.",
-                                    () ->
-                                            editor().apply(
-                                                            previous,
-                                                            operation.actor(),
-                                                            "the undo of "
-                                                                    + number.command(
-                                                                            "backup setup")));
-                });
+        return StepDefinition.ofRule(operation -> {
+            JsonNode previous = previous(operation);
+            return previous == null || isInEffect(previous)
+                    ? StepMove.done("The previous configuration is in effect.")
+                    : StepMove.execute(
+                            "Restoring the previous configuration.",
+                            () ->
+                                    editor().apply(
+                                                    previous,
+                                                    operation.actor(),
+                                                    "the undo of "
+                                                            + number.command("backup setup")));
+        });
     }
 
     private ObjectNode wanted(DurableOperation operation)

@@ -29,10 +29,9 @@ public final class RepositoryCredentials {
             @Nullable Repository inUse)
             throws SecretStoreException {
         String name = repositoryNumber.named(RepositorySecrets.newName());
-        store.removeIf(
-                other ->
-                        other.startsWith(repositoryNumber.named(RepositorySecrets.NAME_PREFIX))
-                                && (inUse == null || !other.equals(inUse.credentials())));
+        store.removeIf(other ->
+                other.startsWith(repositoryNumber.named(RepositorySecrets.NAME_PREFIX))
+                        && (inUse == null || !other.equals(inUse.credentials())));
         store.put(name, secrets.encode());
         return name;
     }

@@ -1,7 +1,5 @@
 package io.tamada.features.backup.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
@@ -18,6 +16,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Decides whether the members allow backups to be set up, and which settings that requires.
 public final class SetupRules {
@@ -131,7 +131,7 @@ public final class SetupRules {
     /// @param present the values of [#ARCHIVE_MODE] and [#ARCHIVE_TIMEOUT].
     public static ObjectNode allSettings(Repository repository, JsonNode present) {
         ObjectNode values = repositorySettings(repository);
-        if (!present.path(ARCHIVE_MODE).asText().equals("always")) {
+        if (!present.path(ARCHIVE_MODE).asString("").equals("always")) {
             values.put(ARCHIVE_MODE, "on");
         }
         if (!present.hasNonNull(ARCHIVE_TIMEOUT)) {

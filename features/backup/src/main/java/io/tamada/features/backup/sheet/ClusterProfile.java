@@ -1,6 +1,5 @@
 package io.tamada.features.backup.sheet;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.tamada.features.backup.repository.BackupException;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.StanzaFiles;
@@ -17,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 
 /// The latest settings of a cluster, and how its clients reach it. The leader keeps this file in
 /// the repository. It has nothing that the backups or the cluster's certificates do not reveal.
@@ -48,7 +48,7 @@ public record ClusterProfile(
         String json = new StanzaFiles(pgBackRest).read(FILE, postgresMajor);
         try {
             return json == null ? null : ApiJson.MAPPER.readValue(json, ClusterProfile.class);
-        } catch (JsonProcessingException _) {
+        } catch (JacksonException _) {
             throw new BackupException("The file %s is damaged.".formatted(FILE));
         }
     }
@@ -90,13 +90,11 @@ public record ClusterProfile(
         }
         List<String> changed = new ArrayList<>();
         new TreeMap<>(passwords)
-                .forEach(
-                        (role, password) -> {
-                            if (!SqlSession.isScramVerifierOf(
-                                    verifiers.getOrDefault(role, ""), password)) {
-                                changed.add(role);
-                            }
-                        });
+                .forEach((role, password) -> {
+                    if (!SqlSession.isScramVerifierOf(verifiers.getOrDefault(role, ""), password)) {
+                        changed.add(role);
+                    }
+                });
         lines.add(
                 (changed.isEmpty()
                                 ? "The passwords of the agent's roles are unchanged."

@@ -71,13 +71,12 @@ public record RecoverySheet(
                         : "To rebuild the cluster, install Tamada, pgBackRest and PostgreSQL %s on a new machine, and run as root:"
                                 .formatted(postgresMajor));
         variables(showsSecrets)
-                .forEach(
-                        (name, value) ->
-                                lines.add(
-                                        (isContainer ? "  " : "  export ")
-                                                + name
-                                                + "="
-                                                + ShellWord.of(value)));
+                .forEach((name, value) ->
+                        lines.add(
+                                (isContainer ? "  " : "  export ")
+                                        + name
+                                        + "="
+                                        + ShellWord.of(value)));
         List<String> words = new ArrayList<>();
         if (isContainer) {
             lines.add("Then run in one of them:");
@@ -104,9 +103,8 @@ public record RecoverySheet(
         }
         repository
                 .settings()
-                .forEach(
-                        (name, value) ->
-                                words.addAll(List.of("--" + name.replace('_', '-'), value)));
+                .forEach((name, value) ->
+                        words.addAll(List.of("--" + name.replace('_', '-'), value)));
         if (isContainer && !secrets.passphrase().isEmpty()) {
             // Only the variables of the restore have the passphrase, so the command prompts for it.
             words.add("--encrypt");
@@ -128,11 +126,9 @@ public record RecoverySheet(
         String prefix = isContainer ? "RESTORE_" : RepositorySecrets.VARIABLE_PREFIX;
         variables.put(isContainer ? "CLUSTER_SECRET" : "TAMADA_SECRET", secret);
         secrets.variables()
-                .forEach(
-                        (name, value) ->
-                                variables.put(
-                                        name.replace(RepositorySecrets.VARIABLE_PREFIX, prefix),
-                                        value));
+                .forEach((name, value) ->
+                        variables.put(
+                                name.replace(RepositorySecrets.VARIABLE_PREFIX, prefix), value));
         variables.values().removeIf(String::isEmpty);
         if (!showsSecrets) {
             variables.replaceAll((_, _) -> "...");
@@ -142,9 +138,8 @@ public record RecoverySheet(
             variables.put("RESTORE_CLUSTER", cluster);
             repository
                     .settings()
-                    .forEach(
-                            (name, value) ->
-                                    variables.put(prefix + name.toUpperCase(Locale.ROOT), value));
+                    .forEach((name, value) ->
+                            variables.put(prefix + name.toUpperCase(Locale.ROOT), value));
         }
         return variables;
     }

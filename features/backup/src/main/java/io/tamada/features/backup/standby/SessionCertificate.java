@@ -32,27 +32,27 @@ record SessionCertificate(Path directory) {
 
     private static String configuration(String names) {
         return """
-            [req]
-            prompt = no
-            distinguished_name = subject
-            [subject]
-            commonName = %s
-            organizationalUnitName = %s
-            [ca]
-            default_ca = session
-            [session]
-            database = index
-            new_certs_dir = .
-            serial = serial
-            default_md = sha256
-            policy = policy
-            x509_extensions = extensions
-            [policy]
-            commonName = supplied
-            organizationalUnitName = supplied
-            [extensions]
-            subjectAltName = %s
-            """
+        [req]
+        prompt = no
+        distinguished_name = subject
+        [subject]
+        commonName = %s
+        organizationalUnitName = %s
+        [ca]
+        default_ca = session
+        [session]
+        database = index
+        new_certs_dir = .
+        serial = serial
+        default_md = sha256
+        policy = policy
+        x509_extensions = extensions
+        [policy]
+        commonName = supplied
+        organizationalUnitName = supplied
+        [extensions]
+        subjectAltName = %s
+        """
                 .formatted(NAME, UUID.randomUUID(), names);
     }
 

@@ -97,11 +97,10 @@ public record StandbyBackup(
     private void runWhileAlive(BackupRunner backup, Member standby, List<String> options)
             throws BackupException, InterruptedException {
         var task =
-                new FutureTask<>(
-                        () -> {
-                            backup.run(options);
-                            return true;
-                        });
+                new FutureTask<>(() -> {
+                    backup.run(options);
+                    return true;
+                });
         Thread thread = threads.start("standby-backup", task::run);
         try {
             while (!thread.join(CHECK_INTERVAL)) {

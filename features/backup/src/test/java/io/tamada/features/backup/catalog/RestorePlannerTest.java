@@ -232,19 +232,17 @@ class RestorePlannerTest {
             ArchiveIndex index = new ArchiveIndex();
             Set<Long> expected = new TreeSet<>();
             random.longs(40, 0, 50)
-                    .forEach(
-                            number -> {
-                                index.add(new WalSegment(1, number, CatalogSketch.SIZE));
-                                expected.add(number);
-                            });
+                    .forEach(number -> {
+                        index.add(new WalSegment(1, number, CatalogSketch.SIZE));
+                        expected.add(number);
+                    });
             var runs = index.along(new Ancestry(1, List.of()), CatalogSketch.SIZE);
 
             assertThat(
                             runs.stream()
-                                    .flatMap(
-                                            run ->
-                                                    LongStream.rangeClosed(run.first(), run.last())
-                                                            .boxed()))
+                                    .flatMap(run ->
+                                            LongStream.rangeClosed(run.first(), run.last())
+                                                    .boxed()))
                     .containsExactlyElementsOf(expected);
             assertThat(runs).allMatch(run -> !expected.contains(run.last() + 1));
         }
@@ -268,10 +266,9 @@ class RestorePlannerTest {
                                 4,
                                 "1\t0/A0\tno recovery target specified\n\n3\t0/B0\tbefore LSN 0/B0\n"))
                 .isNotNull()
-                .satisfies(
-                        it ->
-                                assertThat(it.forks())
-                                        .extracting(fork -> fork.parent() + " " + fork.isRollback())
-                                        .containsExactly("1 false", "3 true"));
+                .satisfies(it ->
+                        assertThat(it.forks())
+                                .extracting(fork -> fork.parent() + " " + fork.isRollback())
+                                .containsExactly("1 false", "3 true"));
     }
 }

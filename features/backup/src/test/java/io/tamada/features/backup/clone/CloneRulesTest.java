@@ -29,14 +29,9 @@ class CloneRulesTest {
     private static UpstreamWal upstream(CatalogSketch history, int timeline, int segment) {
         List<TimelineHistory.Entry> entries =
                 history.build().ancestry(timeline).forks().stream()
-                        .map(
-                                it ->
-                                        new TimelineHistory.Entry(
-                                                new Timeline(it.parent()),
-                                                it.position(),
-                                                "",
-                                                null,
-                                                null))
+                        .map(it ->
+                                new TimelineHistory.Entry(
+                                        new Timeline(it.parent()), it.position(), "", null, null))
                         .toList();
         return new UpstreamWal(
                 "7", new Timeline(timeline), new TimelineHistory(entries), within(segment), SIZE);

@@ -87,13 +87,12 @@ class BackupOperationModelTest extends OperationContract<BackupClusterModel> {
     @Tag("slow")
     void isCompletedByTheNextLeader() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            run.model().cluster.switchOver("db2");
+                .afterEveryCrash(run -> {
+                    run.model().cluster.switchOver("db2");
 
-                            assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertApplied(run);
-                        });
+                    assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertApplied(run);
+                });
     }
 
     @Test

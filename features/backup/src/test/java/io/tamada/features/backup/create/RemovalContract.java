@@ -57,11 +57,10 @@ interface RemovalContract {
                             run.model().repository.isFull = true;
                             return run;
                         })
-                .killRunnerEverywhere(
-                        run -> {
-                            assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertApplied(run);
-                        });
+                .killRunnerEverywhere(run -> {
+                    assertThat(run.operation().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertApplied(run);
+                });
     }
 
     /// An operation that kept trying would hold the lock, and so prevent all backups.

@@ -172,16 +172,15 @@ class KeptWalReaderTest {
 
     private static List<String> tables(CommitSummary commits) {
         return commits.tables().stream()
-                .map(
-                        it ->
-                                "%s %d +%d ~%d -%d%s"
-                                        .formatted(
-                                                it.table(),
-                                                it.transactions(),
-                                                it.inserted(),
-                                                it.updated(),
-                                                it.deleted(),
-                                                it.altered() ? " altered" : ""))
+                .map(it ->
+                        "%s %d +%d ~%d -%d%s"
+                                .formatted(
+                                        it.table(),
+                                        it.transactions(),
+                                        it.inserted(),
+                                        it.updated(),
+                                        it.deleted(),
+                                        it.altered() ? " altered" : ""))
                 .toList();
     }
 }

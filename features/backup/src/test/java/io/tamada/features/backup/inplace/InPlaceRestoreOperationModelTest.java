@@ -106,18 +106,15 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
 
     @Test
     void completesAndSaysHowToReturn() throws InterruptedException {
-        scenario.undisturbed(
-                run -> {
-                    assertSettled(run, true);
-                    assertThat(run.model().events)
-                            .containsExactly(
-                                    EventKind.RESTORE_STARTED,
-                                    EventKind.RESTORE_COMPLETED,
-                                    EventKind.BACKUP_COMPLETED);
-                    assertThat(run.operation().result())
-                            .contains("on timeline 2")
-                            .endsWith("--timeline 1");
-                });
+        scenario.undisturbed(run -> {
+            assertSettled(run, true);
+            assertThat(run.model().events)
+                    .containsExactly(
+                            EventKind.RESTORE_STARTED,
+                            EventKind.RESTORE_COMPLETED,
+                            EventKind.BACKUP_COMPLETED);
+            assertThat(run.operation().result()).contains("on timeline 2").endsWith("--timeline 1");
+        });
     }
 
     @Test
@@ -134,30 +131,28 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
     @Test
     @Tag("slow")
     void completesOrIsUndoneIfTheLeaderComesBack() throws InterruptedException {
-        scenario.afterEveryCrash(
-                run -> {
-                    run.model().cluster.crash(db1(run.model()));
-                    assertSettled(run, run.finish().isPastPointOfNoReturn());
-                });
+        scenario.afterEveryCrash(run -> {
+            run.model().cluster.crash(db1(run.model()));
+            assertSettled(run, run.finish().isPastPointOfNoReturn());
+        });
     }
 
     @Test
     @Tag("slow")
     void neverReturnsToTheFormerDataAfterThePointOfNoReturn() throws InterruptedException {
-        scenario.afterEveryCrash(
-                run -> {
-                    RestoreModel model = run.model();
-                    boolean isTooLate = run.operation().isPastPointOfNoReturn();
-                    model.cluster.lose(db1(model));
-                    run.finish();
-                    if (isTooLate) {
-                        ModelMember primary = model.cluster.primary();
-                        assertThat(primary != null && !model.hasRestoredData(primary)).isFalse();
-                        db1(model).isUp = true;
-                        run.finish();
-                    }
-                    assertSettled(run, isTooLate);
-                });
+        scenario.afterEveryCrash(run -> {
+            RestoreModel model = run.model();
+            boolean isTooLate = run.operation().isPastPointOfNoReturn();
+            model.cluster.lose(db1(model));
+            run.finish();
+            if (isTooLate) {
+                ModelMember primary = model.cluster.primary();
+                assertThat(primary != null && !model.hasRestoredData(primary)).isFalse();
+                db1(model).isUp = true;
+                run.finish();
+            }
+            assertSettled(run, isTooLate);
+        });
     }
 
     @Test
@@ -213,20 +208,18 @@ class InPlaceRestoreOperationModelTest extends OperationContract<RestoreModel> {
                                         config("\"standby_cluster\":{\"host\":\"source\"},")),
                                 view.withLeader(null),
                                 view.withMembers(List.of(view.members().getFirst(), patroni))))
-                .allMatch(
-                        it ->
-                                InPlaceRestoreOperation.plan(REQUEST, RepositoryNumber.FIRST, it)
-                                        instanceof PlanResult.NotPossible);
+                .allMatch(it ->
+                        InPlaceRestoreOperation.plan(REQUEST, RepositoryNumber.FIRST, it)
+                                instanceof PlanResult.NotPossible);
         assertThat(
                         List.of(
                                 new InPlaceRestoreRequest(null, null, null, null),
                                 new InPlaceRestoreRequest("latest", null, null, null),
                                 new InPlaceRestoreRequest("30m ago", null, null, null),
                                 new InPlaceRestoreRequest("0/3000028", 0, null, null)))
-                .allMatch(
-                        it ->
-                                InPlaceRestoreOperation.plan(it, RepositoryNumber.FIRST, view)
-                                        instanceof PlanResult.InvalidParameters);
+                .allMatch(it ->
+                        InPlaceRestoreOperation.plan(it, RepositoryNumber.FIRST, view)
+                                instanceof PlanResult.InvalidParameters);
     }
 
     @Test

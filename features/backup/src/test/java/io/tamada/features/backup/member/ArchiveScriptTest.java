@@ -239,10 +239,8 @@ class ArchiveScriptTest {
     private static long queueProcesses() {
         return ProcessHandle.allProcesses()
                 .map(process -> process.info().commandLine().orElse(""))
-                .filter(
-                        line ->
-                                line.contains(directory.toString())
-                                        && line.contains("archive-push:"))
+                .filter(line ->
+                        line.contains(directory.toString()) && line.contains("archive-push:"))
                 .count();
     }
 

@@ -50,7 +50,8 @@ class NodeRestoreTest {
     void theArchiveCommandOfARoleIsNotRestored() {
         String json =
                 """
-                {"postgresql": {"parameters_primary": {"Archive_Command": "push", "jit": "off"}}}""";
+                {"postgresql": {"parameters_primary": {"Archive_Command": "push", "jit": "off"}}}\
+                """;
 
         assertThat(
                         String.valueOf(

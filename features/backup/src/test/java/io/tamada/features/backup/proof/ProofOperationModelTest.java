@@ -58,37 +58,32 @@ class ProofOperationModelTest extends OperationContract<ProofModel> {
     @Tag("slow")
     void repeatsTheWorkWhoseResultARestartedAgentHasLost() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            run.model().restartAgents();
+                .afterEveryCrash(run -> {
+                    run.model().restartAgents();
 
-                            assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
-                            assertSuccessIsRecorded(run);
-                            assertThat(run.model().restores).containsOnly("db2").hasSizeLessThan(3);
-                        });
+                    assertThat(run.finish().state()).isEqualTo(OperationState.SUCCEEDED);
+                    assertSuccessIsRecorded(run);
+                    assertThat(run.model().restores).containsOnly("db2").hasSizeLessThan(3);
+                });
     }
 
     @Test
     @Tag("slow")
     void recordsAFailureWhereverItsRunnerDies() throws InterruptedException {
         var scenario =
-                new ModelScenario<>(
-                        () -> {
-                            ModelRun<ProofModel> run = start();
-                            run.model().isBackupDamaged = true;
-                            return run;
-                        });
-
-        scenario.undisturbed(
-                run ->
-                        assertThat(run.model().backups.events)
-                                .containsExactly(EventKind.PROOF_FAILED));
-        scenario.killRunnerEverywhere(
-                run -> {
-                    assertThat(run.operation().state()).isEqualTo(OperationState.FAILED);
-                    assertRecorded(run.model(), false, "The backup is damaged.");
-                    assertEnded(run.model(), EventKind.PROOF_FAILED);
+                new ModelScenario<>(() -> {
+                    ModelRun<ProofModel> run = start();
+                    run.model().isBackupDamaged = true;
+                    return run;
                 });
+
+        scenario.undisturbed(run ->
+                assertThat(run.model().backups.events).containsExactly(EventKind.PROOF_FAILED));
+        scenario.killRunnerEverywhere(run -> {
+            assertThat(run.operation().state()).isEqualTo(OperationState.FAILED);
+            assertRecorded(run.model(), false, "The backup is damaged.");
+            assertEnded(run.model(), EventKind.PROOF_FAILED);
+        });
     }
 
     private static void assertSuccessIsRecorded(ModelRun<ProofModel> run) {

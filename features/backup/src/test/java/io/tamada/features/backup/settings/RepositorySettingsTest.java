@@ -12,10 +12,10 @@ class RepositorySettingsTest {
     private static final ClusterConfig BOTH =
             ClusterConfig.DEFAULTS.withJson(
                     """
-            {"tamada": {"backup": {"repository": "s3://near/pg", "s3_endpoint": "near.example.org",
-             "credentials": "backup-1", "retention": "30d", "schedule": "off", "time_zone": "Asia/Tokyo",
-             "second": {"repository": "s3://far/pg", "retention": "2d"}}}}
-            """);
+                    {"tamada": {"backup": {"repository": "s3://near/pg", "s3_endpoint": "near.example.org",
+                     "credentials": "backup-1", "retention": "30d", "schedule": "off", "time_zone": "Asia/Tokyo",
+                     "second": {"repository": "s3://far/pg", "retention": "2d"}}}}
+                    """);
 
     @Test
     void theSecondRepositoryInheritsNothingThatBelongsToTheFirst() {

@@ -2,7 +2,6 @@ package io.tamada.features.backup.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.port.ControlStore;
 import io.tamada.dcs.PatroniControlStore;
@@ -27,6 +26,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 class BackupSetupOperationModelTest extends OperationContract<BackupClusterModel> {
 

@@ -154,12 +154,12 @@ class InitialBackupSettingsTest {
             quoteCharacter = '`',
             textBlock =
                     """
-            {}                                                         | false
-            {'repository': '/a'}                                       | true
-            {'repository': '/a', 'second': {'retention': '30d'}}       | true
-            {'repository': '/a', 'second': {'repository': '/b'}}       | false
-            {'repository': '/a', 'second': {'automatic_setup': false}} | false
-            """)
+                    {}                                                         | false
+                    {'repository': '/a'}                                       | true
+                    {'repository': '/a', 'second': {'retention': '30d'}}       | true
+                    {'repository': '/a', 'second': {'repository': '/b'}}       | false
+                    {'repository': '/a', 'second': {'automatic_setup': false}} | false
+                    """)
     void theSecondRepositoryIsAddedOnceAfterTheFirst(String section, boolean expected) {
         assertThat(applies(RepositoryNumber.SECOND, "{'tamada': {'backup': " + section + "}}"))
                 .isEqualTo(expected);

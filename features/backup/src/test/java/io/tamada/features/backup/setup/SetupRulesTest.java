@@ -2,7 +2,6 @@ package io.tamada.features.backup.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.report.MemberReadiness;
@@ -12,6 +11,7 @@ import io.tamada.rest.api.ApiJson;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class SetupRulesTest {
 
@@ -48,7 +48,7 @@ class SetupRulesTest {
 
         assertThat(values.has(SetupRules.ARCHIVE_TIMEOUT)).isFalse();
         assertThat(values.path("tamada.backup.s3_endpoint").isNull()).isTrue();
-        assertThat(values.path(SetupRules.ARCHIVE_COMMAND).asText())
+        assertThat(values.path(SetupRules.ARCHIVE_COMMAND).asString(""))
                 .isEqualTo(ManagedArchiveCommand.ARCHIVE);
     }
 
@@ -67,9 +67,9 @@ class SetupRulesTest {
         ClusterConfig both =
                 ClusterConfig.DEFAULTS.withJson(
                         """
-            {"tamada": {"backup": {"repository": "s3://pg/main", "s3_endpoint": "near.example.org",
-             "second": {"repository": "/mnt/far"}}}}
-            """);
+                        {"tamada": {"backup": {"repository": "s3://pg/main", "s3_endpoint": "near.example.org",
+                         "second": {"repository": "/mnt/far"}}}}
+                        """);
         Repository near = bucketAt("near.example.org");
         Repository far = bucketAt("far.example.org");
         assertThat(SetupRules.conflict(RepositoryNumber.SECOND, both, near)).contains("already");

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.postgres.Upstream;
 import io.tamada.features.api.link.ChangeoverSettings;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The old or the new cluster of a changeover, reached through its node on this machine.
 record ChangeoverCluster(NodeAccess node) implements CopyServer, ToolAccess {

@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.host.HostMachine;
@@ -31,6 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The operation `confirm-changeover`, which removes the replaced cluster. The host cluster cannot
 /// be removed, so it loses its databases instead.
@@ -235,7 +235,7 @@ public final class ChangeoverConfirmation implements ClusterOperationKind {
             for (String pooler : List.of("/pooler", "/pooler/read-only")) {
                 JsonNode status = replaced.node().status(NodeAccess.addressOf(member), pooler);
                 for (Map.Entry<String, JsonNode> database : status.path("databases").properties()) {
-                    if (database.getValue().path("pools_client_active").asLong() > 0) {
+                    if (database.getValue().path("pools_client_active").asLong(0) > 0) {
                         return "Clients still reach the database %s through a pooler of %s on %s. Restart them with the variables of tamada db env."
                                 .formatted(database.getKey(), replaced.name(), member.name());
                     }

@@ -82,12 +82,11 @@ record ChangeoverFindings(
                     "upgrade in place");
         }
         placement(diagnosis, plan, major);
-        machines.forEach(
-                (name, machine) -> {
-                    if (machine.report().versions().contains(major)) {
-                        machine(diagnosis, name, machine, major);
-                    }
-                });
+        machines.forEach((name, machine) -> {
+            if (machine.report().versions().contains(major)) {
+                machine(diagnosis, name, machine, major);
+            }
+        });
         clients(diagnosis);
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
@@ -34,6 +33,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `upgrade-changeover`. It builds a cluster of the new version by logical
 /// replication, and moves the applications to it. Until the new cluster is opened, every failure
@@ -167,9 +167,8 @@ public final class ChangeoverOperation implements ClusterOperationKind {
                 SUBSCRIBE,
                 step(
                         hasBoth,
-                        whileReplicating(
-                                (operation, site) ->
-                                        site.transfer(request(operation)).subscribe())));
+                        whileReplicating((operation, site) ->
+                                site.transfer(request(operation)).subscribe())));
         actions.put(CATCH_UP, step(hasBoth, whileReplicating(ChangeoverOperation::catchUp)));
         actions.put(
                 VERIFY,

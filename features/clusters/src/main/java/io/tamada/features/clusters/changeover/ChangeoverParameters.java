@@ -1,8 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.host.CopiedConfig;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
@@ -10,6 +7,9 @@ import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Derives the changes of the dynamic configuration that prepare both clusters for logical
 /// replication.
@@ -115,7 +115,7 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
                         .set(section, original.path("tamada").get(section));
             }
         }
-        if (original.at("/tamada/pooling/enabled").asBoolean()
+        if (original.at("/tamada/pooling/enabled").asBoolean(false)
                 && original.at("/tamada/pooling/reset_sessions").isMissingNode()) {
             // The applications may depend on the state that the old poolers have left in place.
             patch.withObject("/tamada/pooling").put("reset_sessions", false);
@@ -128,16 +128,15 @@ record ChangeoverParameters(ClusterConfig old, int members, int databases) {
                 parameters.put(parameter, old.postgres().parameters().get(parameter));
             }
         }
-        meaning.forEach(
-                (name, value) ->
-                        parameters.put(
-                                parameters
-                                        .propertyStream()
-                                        .map(Map.Entry::getKey)
-                                        .filter(name::equalsIgnoreCase)
-                                        .findFirst()
-                                        .orElse(name),
-                                value));
+        meaning.forEach((name, value) ->
+                parameters.put(
+                        parameters
+                                .propertyStream()
+                                .map(Map.Entry::getKey)
+                                .filter(name::equalsIgnoreCase)
+                                .findFirst()
+                                .orElse(name),
+                        value));
         raiseSlots(parameters);
         parameters.put("max_worker_processes", workerProcesses());
         parameters.put(

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.changeover.ChangeoverSite.ChangeoverParty;
 import io.tamada.features.clusters.host.HostMachine;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `rollback-changeover`. It shuts the applications out of the new cluster, and then
 /// opens the old one again. The clusters exchange their parts, so that the new cluster is then the

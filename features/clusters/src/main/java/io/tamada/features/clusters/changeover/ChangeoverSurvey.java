@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ShellWord;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterView;
@@ -35,6 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Collects the facts for the assessment of a changeover. It changes nothing.
 public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest request) {
@@ -209,9 +209,9 @@ public record ChangeoverSurvey(HostMachine host, Changeover.ChangeoverRequest re
                                 report,
                                 upgrade.path("extensions")
                                         .valueStream()
-                                        .map(JsonNode::asText)
+                                        .map(name -> name.asString(""))
                                         .collect(Collectors.toSet()),
-                                upgrade.path("backup_problem").textValue()));
+                                upgrade.path("backup_problem").stringValue(null)));
             }
         }
         return machines;

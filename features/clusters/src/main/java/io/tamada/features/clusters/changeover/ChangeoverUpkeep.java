@@ -53,10 +53,8 @@ public record ChangeoverUpkeep(HostMachine host, ChangeoverCluster replaced) {
         List<HostPort> servers =
                 info.members().stream()
                         .sorted(Comparator.comparing(member -> !member.isPrimary()))
-                        .map(
-                                member ->
-                                        new HostPort(
-                                                Objects.requireNonNull(member.host()), info.port()))
+                        .map(member ->
+                                new HostPort(Objects.requireNonNull(member.host()), info.port()))
                         .toList();
         if (!Set.copyOf(servers).equals(Set.copyOf(settings.servers()))) {
             replaced.node()

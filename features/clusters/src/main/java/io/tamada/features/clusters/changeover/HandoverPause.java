@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.MemberApi;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.features.clusters.host.NodeAccess;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Pauses the poolers of the old cluster for the handover.
 
@@ -42,7 +42,7 @@ record HandoverPause(ChangeoverCluster old) {
         List<ClusterMember> members =
                 List.copyOf(send(api, old.node().members(), "check", primary).keySet());
         if (send(api, members, "pause", primary).values().stream()
-                .allMatch(it -> it.path("drained").asBoolean())) {
+                .allMatch(it -> it.path("drained").asBoolean(false))) {
             return true;
         }
         var _ = send(api, members, "resume", primary);

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Fills the new cluster of a changeover with a logical copy of every database of the old one.
 
@@ -385,11 +385,10 @@ final class LogicalTransfer implements ChangeoverSite.ChangeoverTransfer, AutoCl
             List<Future<CopyCompletion>> running = new ArrayList<>();
             for (CopyCompletion completion : completions) {
                 running.add(
-                        tasks.start(
-                                () -> {
-                                    work.apply(completion);
-                                    return completion;
-                                }));
+                        tasks.start(() -> {
+                            work.apply(completion);
+                            return completion;
+                        }));
             }
             meanwhile.apply();
             for (Future<CopyCompletion> task : running) {

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.api.link.ChangeoverSettings;
 import io.tamada.features.clusters.host.HostMachine;
 import io.tamada.features.clusters.host.NodeAccess;
@@ -15,6 +14,7 @@ import io.tamada.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A real cluster of a changeover, with one session on its primary.
 

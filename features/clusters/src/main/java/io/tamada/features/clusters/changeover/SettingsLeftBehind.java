@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.changeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.SettingsByRole;
@@ -22,6 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
 
 /// Names what the old cluster has outside its databases, and the new one does not get. Only the
 /// names of settings are reported, because values can be secrets.
@@ -84,31 +84,28 @@ final class SettingsLeftBehind {
         collect("", old, fresh, names);
         int ttl = old.path("ttl").asInt(NewCluster.DEFAULT_TTL);
         var derived = new NewCluster(ttl, NewCluster.SyncPreset.OFF, /* pooling= */ false);
-        names.removeIf(
-                name ->
-                        (name.equals("loop_wait") && old.path(name).asInt() == derived.loopWait())
-                                || (name.equals("retry_timeout")
-                                        && old.path(name).asInt() == derived.retryTimeout())
-                                || name.matches(HANDLED));
+        names.removeIf(name ->
+                (name.equals("loop_wait") && old.path(name).asInt(0) == derived.loopWait())
+                        || (name.equals("retry_timeout")
+                                && old.path(name).asInt(0) == derived.retryTimeout())
+                        || name.matches(HANDLED));
         old.at("/postgresql/parameters")
-                .forEachEntry(
-                        (name, _) -> {
-                            if (name.matches("restore_command|archive_cleanup_command")) {
-                                names.add("postgresql.parameters." + name);
-                            }
-                        });
+                .forEachEntry((name, _) -> {
+                    if (name.matches("restore_command|archive_cleanup_command")) {
+                        names.add("postgresql.parameters." + name);
+                    }
+                });
         return names;
     }
 
     private static void collect(String path, JsonNode old, JsonNode fresh, List<String> names) {
         if (old.isObject()) {
-            old.forEachEntry(
-                    (name, value) ->
-                            collect(
-                                    path.isEmpty() ? name : path + "." + name,
-                                    value,
-                                    fresh.path(name),
-                                    names));
+            old.forEachEntry((name, value) ->
+                    collect(
+                            path.isEmpty() ? name : path + "." + name,
+                            value,
+                            fresh.path(name),
+                            names));
         } else if (!old.equals(fresh) && !old.isNull()) {
             names.add(path);
         }

@@ -120,13 +120,11 @@ final class ClusterText {
             lines.put("Problem", problem);
         }
         var text = new StringBuilder();
-        lines.forEach(
-                (label, value) ->
-                        text.append(
-                                "%-13s%s\n"
-                                        .formatted(
-                                                label + ":",
-                                                value.replace("\n", "\n" + " ".repeat(13)))));
+        lines.forEach((label, value) ->
+                text.append(
+                        "%-13s%s\n"
+                                .formatted(
+                                        label + ":", value.replace("\n", "\n" + " ".repeat(13)))));
         List<List<String>> rows = new ArrayList<>();
         for (ClusterMemberInfo member : cluster.members()) {
             Long lag = member.lagBytes();
@@ -186,17 +184,15 @@ final class ClusterText {
             return "none that tamada db manages";
         }
         return databases.stream()
-                .map(
-                        it ->
-                                "%s (%s)%s"
-                                        .formatted(
-                                                it.name(),
-                                                ReadableUnits.bytes(it.sizeBytes()),
-                                                it.applications().isEmpty()
-                                                        ? ""
-                                                        : ", attached to "
-                                                                + String.join(
-                                                                        ", ", it.applications())))
+                .map(it ->
+                        "%s (%s)%s"
+                                .formatted(
+                                        it.name(),
+                                        ReadableUnits.bytes(it.sizeBytes()),
+                                        it.applications().isEmpty()
+                                                ? ""
+                                                : ", attached to "
+                                                        + String.join(", ", it.applications())))
                 .collect(Collectors.joining("\n"));
     }
 }

@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.config.AgentSettings;
@@ -26,6 +24,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Reads the state of the clusters. Only a machine that has a node of a cluster has its
 /// credentials, so other machines ask such a machine.
@@ -40,10 +40,9 @@ public record ClusterInspector(HostMachine host) {
         return new ClusterInfo.ClusterListing(
                 all,
                 inventory.withKeptBackups().stream()
-                        .map(
-                                it ->
-                                        new ClusterInfo.KeptBackups(
-                                                it.name(), it.backupLocation(), it.backupsUntil()))
+                        .map(it ->
+                                new ClusterInfo.KeptBackups(
+                                        it.name(), it.backupLocation(), it.backupsUntil()))
                         .toList());
     }
 
@@ -141,7 +140,7 @@ public record ClusterInspector(HostMachine host) {
         ClusterConfig config = node.config();
         // A lost node that etcd still counts is listed too, because the cluster is not whole yet.
         List<String> expected = new ArrayList<>(cluster == null ? List.of() : cluster.nodes());
-        document.at("/membership/nodes").forEach(it -> expected.add(it.path("name").asText()));
+        document.at("/membership/nodes").forEach(it -> expected.add(it.path("name").asString("")));
         List<ClusterMemberInfo> members = members(document, expected);
         List<ClusterDatabaseInfo> databases = null;
         ClusterBackupInfo backups = null;
@@ -153,10 +152,7 @@ public record ClusterInspector(HostMachine host) {
                         node.get("/v1/databases")
                                 .path("databases")
                                 .valueStream()
-                                .map(
-                                        it ->
-                                                ApiJson.MAPPER.convertValue(
-                                                        it, ClusterDatabaseInfo.class))
+                                .map(it -> ApiJson.convert(it, ClusterDatabaseInfo.class))
                                 .toList();
             }
         } catch (IOException failure) {
@@ -195,19 +191,19 @@ public record ClusterInspector(HostMachine host) {
                 backups,
                 null,
                 List.of(),
-                position.isNumber() ? position.asLong() : null,
-                status.path("timeline").isInt() ? status.path("timeline").asInt() : null,
+                position.isNumber() ? position.asLong(0) : null,
+                status.path("timeline").isInt() ? status.path("timeline").asInt(0) : null,
                 problem);
     }
 
     /// Asks the leader itself, because the position in etcd is that of its last cycle.
     private static JsonNode leaderStatus(NodeAccess node, JsonNode cluster) {
         for (JsonNode member : cluster.path("members")) {
-            if (member.path("role").asText().endsWith("leader")) {
+            if (member.path("role").asString("").endsWith("leader")) {
                 Member leader =
                         Member.at(
-                                new MemberName(member.path("name").asText()),
-                                member.path("api_url").asText());
+                                new MemberName(member.path("name").asString("")),
+                                member.path("api_url").asString(""));
                 return node.status(leader, "/patroni");
             }
         }
@@ -220,15 +216,15 @@ public record ClusterInspector(HostMachine host) {
         expected.forEach(
                 name -> members.put(name, new ClusterMemberInfo(name, null, null, "absent", null)));
         for (JsonNode member : document.path("members")) {
-            String name = member.path("name").asText();
+            String name = member.path("name").asString("");
             members.put(
                     name,
                     new ClusterMemberInfo(
                             name,
-                            member.path("host").asText(),
-                            member.path("role").asText(),
-                            member.path("state").asText(),
-                            member.path("lag").isNumber() ? member.path("lag").asLong() : null));
+                            member.path("host").asString(""),
+                            member.path("role").asString(""),
+                            member.path("state").asString(""),
+                            member.path("lag").isNumber() ? member.path("lag").asLong(0) : null));
         }
         return List.copyOf(members.values());
     }
@@ -239,10 +235,10 @@ public record ClusterInspector(HostMachine host) {
         }
         JsonNode all = document.path("backups");
         return new ClusterBackupInfo(
-                document.path("repository").asText(),
+                document.path("repository").asString(""),
                 all.size(),
                 all.isEmpty()
                         ? null
-                        : Instant.parse(all.path(all.size() - 1).path("finished_at").asText()));
+                        : Instant.parse(all.path(all.size() - 1).path("finished_at").asString("")));
     }
 }

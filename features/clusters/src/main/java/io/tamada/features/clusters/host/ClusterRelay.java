@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.MemberApi;
 import io.tamada.core.member.Member;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Passes requests on to the clusters of this host. Only a machine that has a node of a cluster has
 /// its credentials, so other machines ask such a machine.
@@ -32,10 +32,8 @@ public record ClusterRelay(HostMachine host) implements HostedClusters {
     public List<HostedCluster> list() {
         return inventory().clusters().stream()
                 .filter(DedicatedCluster::created)
-                .map(
-                        it ->
-                                new HostedCluster(
-                                        it.name(), it.followed(), it.isFork() ? it.id() : null))
+                .map(it ->
+                        new HostedCluster(it.name(), it.followed(), it.isFork() ? it.id() : null))
                 .toList();
     }
 

@@ -1,9 +1,5 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfiguredRole;
@@ -17,6 +13,10 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Derives the first dynamic configuration of a follower or a fork. It takes from the source only
 /// what the data and its clients need. The backups, the slots, the webhooks and the addresses of
@@ -66,12 +66,11 @@ public final class CopiedConfig {
             DedicatedCluster copy) {
         String parameters = key.apply("parameters");
         original.path(parameters)
-                .forEachEntry(
-                        (name, value) -> {
-                            if (!name.toLowerCase(Locale.ROOT).matches(OWN_PARAMETERS)) {
-                                postgresql.withObjectProperty(parameters).set(name, value);
-                            }
-                        });
+                .forEachEntry((name, value) -> {
+                    if (!name.toLowerCase(Locale.ROOT).matches(OWN_PARAMETERS)) {
+                        postgresql.withObjectProperty(parameters).set(name, value);
+                    }
+                });
         for (String file : List.of(key.apply("pg_hba"), key.apply("pg_ident"))) {
             if (original.get(file) instanceof ArrayNode lines) {
                 postgresql.set(file, lines);
@@ -81,8 +80,8 @@ public final class CopiedConfig {
                 && postgresql.get(key.apply("pg_hba")) instanceof ArrayNode rules
                 && !rules.isEmpty()) {
             // The superuser of the source may have another name.
-            TextNode members =
-                    TextNode.valueOf(
+            StringNode members =
+                    StringNode.valueOf(
                             "hostssl all %s,%s all scram-sha-256"
                                     .formatted(
                                             SourceIdentity.SUPERUSER, SourceIdentity.REPLICATOR));

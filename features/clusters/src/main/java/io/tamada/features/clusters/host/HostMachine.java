@@ -291,11 +291,10 @@ public class HostMachine {
                         .matches(
                                 ".*/(postgres|etcd|pgbouncer|tamada-guard|pg_basebackup|pgbackrest)( \\(deleted\\))?")
                 && Stream.of(process.arguments().orElse(new String[0]))
-                        .anyMatch(
-                                word ->
-                                        word.equals(data.toString())
-                                                || word.endsWith("=" + data)
-                                                || word.contains(state + "/"));
+                        .anyMatch(word ->
+                                word.equals(data.toString())
+                                        || word.endsWith("=" + data)
+                                        || word.contains(state + "/"));
     }
 
     public SharedRepository backups() throws IOException {

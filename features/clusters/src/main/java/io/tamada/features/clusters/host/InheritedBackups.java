@@ -61,10 +61,9 @@ public record InheritedBackups(HostMachine host) {
         List<ClusterInventory.DestroyedCluster> copy =
                 ApiJson.parse(Objects.requireNonNullElse(DurableFiles.readOrNull(file), "[]"))
                         .valueStream()
-                        .map(
-                                it ->
-                                        ApiJson.MAPPER.convertValue(
-                                                it, ClusterInventory.DestroyedCluster.class))
+                        .map(it ->
+                                ApiJson.MAPPER.convertValue(
+                                        it, ClusterInventory.DestroyedCluster.class))
                         .toList();
         ClusterInventory inventory =
                 stored.remembering(copy).equals(stored)

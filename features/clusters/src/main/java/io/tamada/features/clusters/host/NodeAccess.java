@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions.CommandException;
@@ -40,6 +38,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Sends requests to the members of one cluster, with the credentials of its node on this machine.
 public abstract class NodeAccess {
@@ -197,7 +197,7 @@ public abstract class NodeAccess {
                                 response.status() == 0
                                         ? response.text()
                                         : json != null && json.has("detail")
-                                                ? json.path("detail").asText()
+                                                ? json.path("detail").asString("")
                                                 : "HTTP status " + response.status()));
     }
 
@@ -213,8 +213,7 @@ public abstract class NodeAccess {
 
     /// Returns the most recent operations, the oldest first.
     public List<OperationDocument> operations() throws IOException {
-        return ApiJson.MAPPER
-                .convertValue(get(OperationDocument.PATH), OperationDocument.OperationList.class)
+        return ApiJson.convert(get(OperationDocument.PATH), OperationDocument.OperationList.class)
                 .operations();
     }
 
@@ -222,7 +221,7 @@ public abstract class NodeAccess {
         return get("/cluster")
                 .path("members")
                 .valueStream()
-                .map(it -> ApiJson.MAPPER.convertValue(it, ClusterMember.class))
+                .map(it -> ApiJson.convert(it, ClusterMember.class))
                 .toList();
     }
 
@@ -231,11 +230,9 @@ public abstract class NodeAccess {
         return members().stream()
                 .filter(it -> it.role().endsWith("leader"))
                 .findFirst()
-                .orElseThrow(
-                        () ->
-                                new IOException(
-                                        "The cluster %s has no leader."
-                                                .formatted(agent().scope())));
+                .orElseThrow(() ->
+                        new IOException(
+                                "The cluster %s has no leader.".formatted(agent().scope())));
     }
 
     /// Returns the settings of the local server.

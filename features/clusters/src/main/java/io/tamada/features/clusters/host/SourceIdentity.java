@@ -132,18 +132,16 @@ public record SourceIdentity(
         }
         Map<RotatedAccount, RotatedPassword> copies = new EnumMap<>(RotatedAccount.class);
         stored.passwords()
-                .forEach(
-                        (account, text) -> {
-                            var password = new Secret(text);
-                            Set<String> replaces =
-                                    Stream.of(account.derivedFrom(secret), password)
-                                            .map(RotatedPassword::digest)
-                                            .collect(Collectors.toSet());
-                            copies.put(
-                                    account,
-                                    new RotatedPassword(
-                                            stored.generation(), password, null, replaces));
-                        });
+                .forEach((account, text) -> {
+                    var password = new Secret(text);
+                    Set<String> replaces =
+                            Stream.of(account.derivedFrom(secret), password)
+                                    .map(RotatedPassword::digest)
+                                    .collect(Collectors.toSet());
+                    copies.put(
+                            account,
+                            new RotatedPassword(stored.generation(), password, null, replaces));
+                });
         new RotatedPasswords(copies).write(data);
     }
 }

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.host;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.SlotSettings;
 import io.tamada.features.clusters.inventory.ClusterInfo;
@@ -9,6 +8,7 @@ import io.tamada.features.operations.model.StepCheck;
 import io.tamada.platform.settings.ClusterSettings;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Adds and removes the slot of a follower in the dynamic configuration of its source. It is a
 /// permanent slot, so every member of the source keeps it, and it survives a failover.

@@ -145,9 +145,8 @@ public record ClusterRequest(
                 new StringBuilder(
                         "The cluster needs %d of the host's machines, but only %d can run it."
                                 .formatted(wanted, usable.size()));
-        reasons.forEach(
-                (reason, names) ->
-                        text.append(" On %s, %s.".formatted(String.join(", ", names), reason)));
+        reasons.forEach((reason, names) ->
+                text.append(" On %s, %s.".formatted(String.join(", ", names), reason)));
         if (!usable.isEmpty()) {
             text.append(" For a smaller cluster, use --nodes.");
         }

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operations that [CreationKind] lists. Each writes the cluster's record, from which the
 /// agents of the chosen machines start the nodes.
@@ -143,7 +143,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                 .formatted(
                         ClusterSteps.nameOf(operation),
                         kind == CreationKind.FOLLOW
-                                ? "follows " + operation.parameters().path("source").asText()
+                                ? "follows " + operation.parameters().path("source").asString("")
                                 : "is writable",
                         unlimited.isEmpty()
                                 ? ""
@@ -198,7 +198,7 @@ public record CreateClusterOperation(CreationKind kind, HostMachine host, LocalC
                 ForkLogins.replace(host.node(ClusterSteps.nameOf(operation)));
             }
             host.updateCluster(operation.id(), DedicatedCluster::asCreated);
-            String source = operation.parameters().path("source").asText();
+            String source = operation.parameters().path("source").asString("");
             host.record(
                     EventKind.CLUSTER_CREATED,
                     "The cluster %s has been created%s."

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.Secret;
 import io.tamada.dcs.secret.SecretStoreException;
@@ -42,6 +41,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Fills the data directory of a new follower or fork on its first machine, which also has a node
 /// of the source. The copy is complete, and has its own configuration, before any node is started.

@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The operation `create-dedicated-database`. It creates a cluster as `create-cluster` does, and
 /// then a database in it. If the database cannot be created, the cluster is removed again.
@@ -72,7 +72,7 @@ public final class DedicatedDatabaseCreation implements ClusterOperationKind {
                     if (problem != null) {
                         return new PlanResult.InvalidParameters(problem);
                     }
-                    ObjectNode forCluster = parameters.deepCopy();
+                    ObjectNode forCluster = (ObjectNode) parameters.deepCopy();
                     PlanResult result =
                             creation.plan(
                                     forCluster.retain("name", "version", "plan", "nodes"), cluster);
@@ -104,23 +104,22 @@ public final class DedicatedDatabaseCreation implements ClusterOperationKind {
 
     /// The cluster marks the database as dedicated last, after it has installed the extensions.
     private StepCheck checkDatabase(DurableOperation operation) {
-        String database = operation.parameters().path("database").asText();
+        String database = operation.parameters().path("database").asString("");
         JsonNode list =
                 relay.send(
                         ClusterSteps.nameOf(operation),
                         HostedClusters.RelayedRequest.get("/v1/databases"));
         return list.path("databases")
                         .valueStream()
-                        .anyMatch(
-                                it ->
-                                        it.path("name").asText().equals(database)
-                                                && it.path("dedicated").asBoolean())
+                        .anyMatch(it ->
+                                it.path("name").asString("").equals(database)
+                                        && it.path("dedicated").asBoolean(false))
                 ? StepCheck.done("The database %s is ready.".formatted(database))
                 : StepCheck.execute("Creating the database %s.".formatted(database));
     }
 
     private void createDatabase(DurableOperation operation) {
-        ObjectNode body = operation.parameters().deepCopy();
+        ObjectNode body = (ObjectNode) operation.parameters().deepCopy();
         body.set("name", body.path("database"));
         var _ =
                 relay.send(

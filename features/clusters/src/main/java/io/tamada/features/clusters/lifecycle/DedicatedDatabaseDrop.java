@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.host.ClusterRelay;
 import io.tamada.features.clusters.host.HostMachine;
@@ -22,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The operation `drop-dedicated-database`. It destroys a cluster as `destroy-cluster` does, but
 /// only if the drop of the cluster's database is still due after the final backup.
@@ -57,7 +57,7 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
                     if (problem != null) {
                         return new PlanResult.InvalidParameters(problem);
                     }
-                    ObjectNode forCluster = parameters.deepCopy();
+                    ObjectNode forCluster = (ObjectNode) parameters.deepCopy();
                     PlanResult result = destruction.plan(forCluster.without("database"), cluster);
                     if (!(result instanceof PlanResult.Planned planned)) {
                         return result;
@@ -96,7 +96,7 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
     }
 
     private static String path(DurableOperation operation) {
-        return "/v1/databases/" + operation.parameters().path("database").asText();
+        return "/v1/databases/" + operation.parameters().path("database").asString("");
     }
 
     private StepCheck checkRecord(DurableOperation operation, boolean commits) {
@@ -104,7 +104,7 @@ public final class DedicatedDatabaseDrop implements ClusterOperationKind {
                 relay.send(
                         ClusterSteps.nameOf(operation),
                         HostedClusters.RelayedRequest.get(path(operation)));
-        if (details.at("/drop/removal_operation").asText().equals(operation.id()) != commits) {
+        if (details.at("/drop/removal_operation").asString("").equals(operation.id()) != commits) {
             return StepCheck.execute("Updating the record of the database.");
         }
         return StepCheck.done(

@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.clusters.host.ClusterRelay;
@@ -26,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `destroy-cluster`.
 public record DestroyClusterOperation(HostMachine host, LocalClusters local)
@@ -94,16 +94,15 @@ public record DestroyClusterOperation(HostMachine host, LocalClusters local)
     /// confirmation of a changeover borrows the steps, and is the way to remove the cluster.
     private StepAction guarded(StepAction action) {
         return ClusterSteps.undoneByEarlierSteps(action)
-                .checkedBy(
-                        (operation, step) -> {
-                            String conflict =
-                                    step.executed() || operation.kind().equals(Changeover.CONFIRM)
-                                            ? null
-                                            : conflict(ClusterSteps.nameOf(operation));
-                            return conflict == null
-                                    ? action.check(operation, step)
-                                    : StepCheck.fail(conflict);
-                        });
+                .checkedBy((operation, step) -> {
+                    String conflict =
+                            step.executed() || operation.kind().equals(Changeover.CONFIRM)
+                                    ? null
+                                    : conflict(ClusterSteps.nameOf(operation));
+                    return conflict == null
+                            ? action.check(operation, step)
+                            : StepCheck.fail(conflict);
+                });
     }
 
     private @Nullable String conflict(String name) {
@@ -161,7 +160,7 @@ public record DestroyClusterOperation(HostMachine host, LocalClusters local)
             }
             String message = "Backing up to %s.".formatted(repository);
             for (OperationDocument other : node.operations()) {
-                if (!other.parameters().path("note").asText().equals(note(operation))) {
+                if (!other.parameters().path("note").asString("").equals(note(operation))) {
                     continue;
                 }
                 if (other.state().equals(OperationState.SUCCEEDED.label())) {

@@ -32,13 +32,12 @@ record FollowerAttachments(HostMachine host, String source, String follower) {
                         .formatted(
                                 follower,
                                 attached.stream()
-                                        .map(
-                                                it ->
-                                                        "tamada db detach %s --app %s --cluster %s"
-                                                                .formatted(
-                                                                        it.database(),
-                                                                        it.application(),
-                                                                        follower))
+                                        .map(it ->
+                                                "tamada db detach %s --app %s --cluster %s"
+                                                        .formatted(
+                                                                it.database(),
+                                                                it.application(),
+                                                                follower))
                                         .distinct()
                                         .collect(Collectors.joining("; ")));
     }

@@ -1,10 +1,10 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.clusters.host.NodeAccess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// Replaces the logins of the databases that `tamada db` manages in a new fork.
 final class ForkLogins {
@@ -16,17 +16,17 @@ final class ForkLogins {
     /// Detaches all applications, and gives each database new passwords. The call can be repeated.
     static void replace(NodeAccess fork) throws IOException {
         for (JsonNode database : fork.get(DATABASES).path("databases")) {
-            String state = database.path("state").asText();
+            String state = database.path("state").asString("");
             if (state.equals("unmanaged")) {
                 continue;
             }
-            String path = DATABASES + "/" + database.path("name").asText();
+            String path = DATABASES + "/" + database.path("name").asString("");
             List<String> applications =
                     fork.get(path)
                             .path("logins")
                             .valueStream()
                             .filter(it -> it.has("application"))
-                            .map(it -> it.path("application").asText())
+                            .map(it -> it.path("application").asString(""))
                             .distinct()
                             .toList();
             for (String application : applications) {

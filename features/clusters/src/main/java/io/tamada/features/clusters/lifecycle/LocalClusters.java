@@ -1,6 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.MachineAddress;
 import io.tamada.command.ServiceRequest;
@@ -22,6 +21,7 @@ import io.tamada.features.clusters.inventory.ClusterOrigin;
 import io.tamada.features.clusters.inventory.DedicatedCluster;
 import io.tamada.node.OperatorRequest;
 import io.tamada.platform.files.DurableFiles;
+import io.tamada.platform.json.Json;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Starts and removes this machine's nodes of the dedicated clusters, as the inventory requires.
 public final class LocalClusters {
@@ -153,8 +154,8 @@ public final class LocalClusters {
     private static @Nullable DedicatedCluster read(Path file) throws IOException {
         JsonNode json =
                 ApiJson.parse(Objects.requireNonNullElse(DurableFiles.readOrNull(file), ""));
-        return json.has("id") && DedicatedFiles.isName(json.path("name").asText())
-                ? ApiJson.MAPPER.treeToValue(json, DedicatedCluster.class)
+        return json.has("id") && DedicatedFiles.isName(json.path("name").asString(""))
+                ? Json.checked(() -> ApiJson.MAPPER.treeToValue(json, DedicatedCluster.class))
                 : null;
     }
 

@@ -155,10 +155,8 @@ record PlacementStep(CreationKind kind, HostMachine host, LocalClusters local)
                     }
                     int free =
                             chosen.stream()
-                                    .mapToInt(
-                                            it ->
-                                                    Objects.requireNonNull(reports.get(it))
-                                                            .freePort())
+                                    .mapToInt(it ->
+                                            Objects.requireNonNull(reports.get(it)).freePort())
                                     .max()
                                     .orElseThrow();
                     if (free == ports.first()) {
@@ -189,11 +187,10 @@ record PlacementStep(CreationKind kind, HostMachine host, LocalClusters local)
             List<String> wanted, List<String> machines, Map<String, HostReport> reports) {
         Stream<String> first =
                 machines.stream()
-                        .filter(
-                                it ->
-                                        wanted.contains(it)
-                                                && reports.containsKey(it)
-                                                && reports.get(it).obstacle() == null)
+                        .filter(it ->
+                                wanted.contains(it)
+                                        && reports.containsKey(it)
+                                        && reports.get(it).obstacle() == null)
                         .limit(1);
         return Stream.concat(first, machines.stream()).distinct().toList();
     }

@@ -143,11 +143,10 @@ public record RemovalStep(HostMachine host, boolean isUndo) implements StepActio
             throws IOException {
         Duration retention = DedicatedSettings.of(host.config()).backupRetention();
         ClusterInventory after =
-                host.updateInventory(
-                        all ->
-                                all.dependentsOf(cluster.name()).isEmpty()
-                                        ? all.destroying(cluster.id(), Instant.now(), retention)
-                                        : all);
+                host.updateInventory(all ->
+                        all.dependentsOf(cluster.name()).isEmpty()
+                                ? all.destroying(cluster.id(), Instant.now(), retention)
+                                : all);
         if (!isUndo && after.isDestroyed(cluster.id())) {
             host.record(
                     EventKind.CLUSTER_DESTROYED,

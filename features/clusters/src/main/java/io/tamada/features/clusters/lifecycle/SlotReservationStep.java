@@ -23,7 +23,7 @@ import java.io.IOException;
 record SlotReservationStep(HostMachine host, LocalClusters local) implements StepAction {
 
     private static String sourceOf(DurableOperation operation) {
-        return operation.parameters().path("source").asText();
+        return operation.parameters().path("source").asString("");
     }
 
     private static String slotOf(DurableOperation operation) {

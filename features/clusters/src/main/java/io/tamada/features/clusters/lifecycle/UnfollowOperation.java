@@ -1,7 +1,5 @@
 package io.tamada.features.clusters.lifecycle;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.RotatedAccount;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
@@ -36,6 +34,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The operation `unfollow-cluster`. It waits for the WAL of a reachable source, and also works if
 /// the source is lost.
@@ -243,7 +243,7 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
                         inspector.find(inventory, source),
                         inspector.describe(cluster, false, false));
         JsonNode status = node.status(NodeAccess.addressOf(leader), "/patroni");
-        return lag.withReceived(new Lsn(status.at("/xlog/received_location").asLong()));
+        return lag.withReceived(new Lsn(status.at("/xlog/received_location").asLong(0)));
     }
 
     private StepMove disableSubscriptions(DurableOperation operation) throws IOException {
@@ -269,12 +269,10 @@ public record UnfollowOperation(HostMachine host, LocalClusters local)
         NodeAccess node = node(operation);
         Set<String> rotated =
                 node.operations().stream()
-                        .filter(
-                                it ->
-                                        it.kind().equals("rotate-password")
-                                                && it.state()
-                                                        .equals(OperationState.SUCCEEDED.label()))
-                        .map(it -> it.parameters().path("account").asText())
+                        .filter(it ->
+                                it.kind().equals("rotate-password")
+                                        && it.state().equals(OperationState.SUCCEEDED.label()))
+                        .map(it -> it.parameters().path("account").asString(""))
                         .collect(Collectors.toSet());
         for (RotatedAccount account : RotatedAccount.values()) {
             if (!rotated.contains(account.label())) {

@@ -1,9 +1,9 @@
 package io.tamada.features.clusters.shared;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The dedicated clusters of a host cluster, for the features of the host's agent.
 public interface HostedClusters {

@@ -1,12 +1,12 @@
 package io.tamada.features.clusters.shared;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.ServiceRequest;
 import io.tamada.platform.settings.SettingType;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The limits of a dedicated cluster on each of its machines.
 ///
@@ -26,10 +26,10 @@ public record ResourcePlan(String name, int memoryMb, int cpuWeight) {
     /// Returns null unless the text is a valid item of `tamada.clusters.plans`.
     public static @Nullable ResourcePlan parse(String json) {
         JsonNode item = ApiJson.parse(json);
-        String name = item.path("name").asText();
-        Long bytes = SettingType.SIZE.parse(item.path("memory").asText());
+        String name = item.path("name").asString("");
+        Long bytes = SettingType.SIZE.parse(item.path("memory").asString(""));
         long megabytes = bytes == null ? 0 : bytes >> 20;
-        int weight = item.has("cpu_weight") ? item.path("cpu_weight").asInt() : DEFAULT_CPU_WEIGHT;
+        int weight = item.has("cpu_weight") ? item.path("cpu_weight").asInt(0) : DEFAULT_CPU_WEIGHT;
         boolean hasOnlyKnownFields =
                 item.propertyStream()
                         .allMatch(field -> field.getKey().matches("name|memory|cpu_weight"));

@@ -20,7 +20,7 @@ public final class ClusterSteps {
     private ClusterSteps() {}
 
     public static String nameOf(DurableOperation operation) {
-        return operation.parameters().path("name").asText();
+        return operation.parameters().path("name").asString("");
     }
 
     /// Returns the claims of an operation that creates, changes or removes these clusters.

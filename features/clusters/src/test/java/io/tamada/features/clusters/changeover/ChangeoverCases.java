@@ -88,11 +88,10 @@ public final class ChangeoverCases {
                 .extracting(HostPort::host)
                 .containsExactly(serving.name());
         assertThat(List.of(serving, replaced))
-                .allMatch(
-                        it ->
-                                it.catalog().equals(serving.name())
-                                        && !it.isReplicating()
-                                        && !it.blocksDdl());
+                .allMatch(it ->
+                        it.catalog().equals(serving.name())
+                                && !it.isReplicating()
+                                && !it.blocksDdl());
     }
 
     static void assertUndone(ChangeoverModel model) {

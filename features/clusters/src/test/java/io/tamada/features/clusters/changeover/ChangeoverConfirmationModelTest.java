@@ -2,7 +2,6 @@ package io.tamada.features.clusters.changeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.clusters.host.ModelHostedCluster;
 import io.tamada.features.operations.ModelCluster;
@@ -16,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Confirms the changeover of a dedicated cluster. The nested class confirms that of the host.
 class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
@@ -61,9 +61,13 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
                         assertThat(statements.isLocked)
                                 .as("the outdated databases are locked")
                                 .isTrue();
-                        assertThat(replaced.config().at("/tamada/changeover/target").asText())
+                        assertThat(replaced.config().at("/tamada/changeover/target").asString(""))
                                 .isEqualTo(NEW);
-                        assertThat(replacement.config().at("/tamada/changeover/source").asText())
+                        assertThat(
+                                        replacement
+                                                .config()
+                                                .at("/tamada/changeover/source")
+                                                .asString(""))
                                 .isEqualTo(name);
                     }
                 };
@@ -129,14 +133,12 @@ class ChangeoverConfirmationModelTest extends OperationContract<HostModel> {
         @Override
         protected void assertApplied(ModelRun<HostModel> run) {
             ModelHostedCluster host = run.model().cluster(HostModel.HOST);
-            assertThat(host.databases().findValuesAsText("name")).containsExactly("postgres");
+            assertThat(host.databases().findValuesAsString("name")).containsExactly("postgres");
             assertThat(host.catalogTransfer())
                     .isEqualTo(
                             ModelCluster.json(
                                     "{'from': 'shop', 'from_host': true, 'to': 'orders-18', 'forget': true}"));
-            assertThat(host.config().path("tamada").fieldNames())
-                    .toIterable()
-                    .containsExactly("backup");
+            assertThat(host.config().path("tamada").propertyNames()).containsExactly("backup");
             assertThat(Objects.requireNonNull(sql).isLocked).as("the host is locked").isFalse();
             assertReplacementIsIndependent(run.model());
         }

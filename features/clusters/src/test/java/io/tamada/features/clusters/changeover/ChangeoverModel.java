@@ -2,7 +2,6 @@ package io.tamada.features.clusters.changeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.config.RotatedAccount;
 import io.tamada.config.RotatedSecret;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A changeover from a [ModelCluster] to a new one, and an application that commits to whichever of
 /// them lets it in. After every effect, the model checks that at most one does, and that it has
@@ -48,6 +48,7 @@ final class ChangeoverModel
 
     /// The names of the objects in the data of a party.
     private static final String LOCK = "changeover/lock";
+
     private static final String SEALS = "changeover/seals";
     private static final String ROWS = "changeover/rows";
     private static final String CATALOG = "changeover/catalog";
@@ -126,14 +127,10 @@ final class ChangeoverModel
         ModelData data = old.cluster.data();
         assertThat(data.databases())
                 .as("the databases that the new cluster lacks")
-                .allMatch(
-                        it ->
-                                Objects.equals(
-                                        data.objects().get(ModelData.database(it)),
-                                        fresh.cluster
-                                                .data()
-                                                .objects()
-                                                .get(ModelData.database(it))));
+                .allMatch(it ->
+                        Objects.equals(
+                                data.objects().get(ModelData.database(it)),
+                                fresh.cluster.data().objects().get(ModelData.database(it))));
         assertThat(inherited.equals(credentials()))
                 .as("both clusters have the same credentials")
                 .isTrue();

@@ -49,30 +49,25 @@ class ChangeoverOperationModelTest extends OperationContract<ChangeoverModel> {
                             model.differs = true;
                             return model.changeover().start("run");
                         })
-                .killRunnerEverywhere(
-                        run -> {
-                            assertThat(run.operation().result()).contains("differs");
-                            assertUndone(run);
-                        });
+                .killRunnerEverywhere(run -> {
+                    assertThat(run.operation().result()).contains("differs");
+                    assertUndone(run);
+                });
     }
 
     @Test
     @Tag("slow")
     void aPromotionDuringTheReplicationUndoesTheChangeover() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            boolean isFatal =
-                                    run.operation().notes().containsKey("timelines")
-                                            && run.operation().currentIndex()
-                                                    < run.operation().steps().size() - 2;
-                            run.model().old.cluster.switchOver("db2");
-                            assertThat(run.finish().state())
-                                    .isEqualTo(
-                                            isFatal
-                                                    ? OperationState.FAILED
-                                                    : OperationState.SUCCEEDED);
-                            assertMovedOrUndone(run);
-                        });
+                .afterEveryCrash(run -> {
+                    boolean isFatal =
+                            run.operation().notes().containsKey("timelines")
+                                    && run.operation().currentIndex()
+                                            < run.operation().steps().size() - 2;
+                    run.model().old.cluster.switchOver("db2");
+                    assertThat(run.finish().state())
+                            .isEqualTo(isFatal ? OperationState.FAILED : OperationState.SUCCEEDED);
+                    assertMovedOrUndone(run);
+                });
     }
 }

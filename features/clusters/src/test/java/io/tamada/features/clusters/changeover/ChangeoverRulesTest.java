@@ -2,8 +2,6 @@ package io.tamada.features.clusters.changeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -25,6 +23,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class ChangeoverRulesTest {
 
@@ -176,8 +176,8 @@ class ChangeoverRulesTest {
                 parameters
                         .forNewCluster("old", cluster, true, Map.of())
                         .at("/postgresql/parameters");
-        assertThat(same.path("work_mem").asText()).isEqualTo("77MB");
-        assertThat(same.path("jit").asText()).isEqualTo("off");
+        assertThat(same.path("work_mem").asString("")).isEqualTo("77MB");
+        assertThat(same.path("jit").asString("")).isEqualTo("off");
         assertThat(same.has("archive_command")).isFalse();
         assertThat(
                         parameters

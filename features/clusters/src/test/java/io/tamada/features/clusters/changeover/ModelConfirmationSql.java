@@ -35,7 +35,7 @@ final class ModelConfirmationSql extends ChangeoverConfirmation.ConfirmationSql 
     List<String> databases(ChangeoverCluster cluster) throws IOException {
         ModelHostedCluster hosted = connect(cluster);
         return Stream.concat(
-                        hosted.databases().findValuesAsText("name").stream(),
+                        hosted.databases().findValuesAsString("name").stream(),
                         hosted.servers.data().databases().stream())
                 .toList();
     }
@@ -43,11 +43,10 @@ final class ModelConfirmationSql extends ChangeoverConfirmation.ConfirmationSql 
     @Override
     void drop(ChangeoverCluster cluster, String database) throws IOException {
         ModelHostedCluster hosted = connect(cluster);
-        model.effect(
-                () -> {
-                    hosted.databases().remove(database);
-                    hosted.servers.write(data -> data.with(ModelData.database(database), null));
-                });
+        model.effect(() -> {
+            hosted.databases().remove(database);
+            hosted.servers.write(data -> data.with(ModelData.database(database), null));
+        });
     }
 
     @Override

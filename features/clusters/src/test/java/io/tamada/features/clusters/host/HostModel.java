@@ -2,8 +2,6 @@ package io.tamada.features.clusters.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.PortBlock;
 import io.tamada.config.NewCluster;
@@ -50,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Makes a [ModelCluster] the host `shop` of dedicated clusters, which are model clusters too. The
 /// inventory, the secret store, the files and [LocalClusters] are real. The programs are in memory.
@@ -110,10 +110,9 @@ public final class HostModel implements OperationModel {
     private HostModel(ModelCluster host, Path directory) {
         this.host = host;
         agents =
-                host.connect(
-                        (_, request) -> {
-                            throw new AssertionError(request);
-                        });
+                host.connect((_, request) -> {
+                    throw new AssertionError(request);
+                });
         agents.etcd.put(FakeCluster.KEYS.secrets, SECRET_STORE);
         try {
             root = Files.createTempDirectory(directory, "host");
@@ -223,15 +222,14 @@ public final class HostModel implements OperationModel {
         clusters.put(
                 name,
                 new ModelHostedCluster(this, name, new ModelCluster(NODES.toArray(String[]::new))));
-        unchecked(
-                () -> {
-                    SecretStores.ofAgent(machine("db3").context())
-                            .put(DedicatedCluster.secretName(name), HOST_SECRET);
-                    var _ = machine("db3").updateInventory(all -> all.with(record));
-                    for (ModelHostMachine machine : machines.values()) {
-                        machine.install(record);
-                    }
-                });
+        unchecked(() -> {
+            SecretStores.ofAgent(machine("db3").context())
+                    .put(DedicatedCluster.secretName(name), HOST_SECRET);
+            var _ = machine("db3").updateInventory(all -> all.with(record));
+            for (ModelHostMachine machine : machines.values()) {
+                machine.install(record);
+            }
+        });
         return cluster(name);
     }
 
@@ -299,26 +297,21 @@ public final class HostModel implements OperationModel {
         }
         decodedRevision = agents.etcd.revision();
         ClusterAccess access = agents.access("db3");
-        unchecked(
-                () -> {
-                    inventory =
-                            new EtcdRecord<>(
-                                            access,
-                                            FakeCluster.KEYS.dedicatedClusters,
-                                            ClusterInventory.class,
-                                            ClusterInventory.FORMAT)
-                                    .read(ClusterInventory.EMPTY);
-                    JsonNode store =
-                            new EtcdRecord<>(access, FakeCluster.KEYS.secrets, JsonNode.class)
-                                    .find();
-                    secretNames =
-                            store == null
-                                    ? List.of()
-                                    : store.path("values")
-                                            .propertyStream()
-                                            .map(Map.Entry::getKey)
-                                            .toList();
-                });
+        unchecked(() -> {
+            inventory =
+                    new EtcdRecord<>(
+                                    access,
+                                    FakeCluster.KEYS.dedicatedClusters,
+                                    ClusterInventory.class,
+                                    ClusterInventory.FORMAT)
+                            .read(ClusterInventory.EMPTY);
+            JsonNode store =
+                    new EtcdRecord<>(access, FakeCluster.KEYS.secrets, JsonNode.class).find();
+            secretNames =
+                    store == null
+                            ? List.of()
+                            : store.path("values").propertyStream().map(Map.Entry::getKey).toList();
+        });
     }
 
     public DedicatedCluster recordOf(String name) {

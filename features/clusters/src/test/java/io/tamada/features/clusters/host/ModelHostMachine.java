@@ -2,9 +2,6 @@ package io.tamada.features.clusters.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DedicatedFiles;
 import io.tamada.command.MemberApi;
@@ -47,6 +44,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// One machine of a [HostModel]. It replaces the service that starts nodes, the other programs, and
 /// the REST API of the host's agent.
@@ -61,17 +61,17 @@ final class ModelHostMachine extends HostMachine {
     private static final AgentSettings TEMPLATE =
             AgentFixtures.settings(
                     """
-            scope: shop
-            name: db1
-            etcd3: {hosts: "127.0.0.1:1"}
-            tamada: {node: {secret: %s}}
-            restapi: {listen: "127.0.0.1:1"}
-            postgresql:
-              listen: 127.0.0.1:2
-              authentication:
-                superuser: {username: postgres}
-                replication: {username: tamada_replicator}
-            """
+                    scope: shop
+                    name: db1
+                    etcd3: {hosts: "127.0.0.1:1"}
+                    tamada: {node: {secret: %s}}
+                    restapi: {listen: "127.0.0.1:1"}
+                    postgresql:
+                      listen: 127.0.0.1:2
+                      authentication:
+                        superuser: {username: postgres}
+                        replication: {username: tamada_replicator}
+                    """
                             .formatted(ModelCluster.SECRET),
                     Path.of("/nonexistent"));
 
@@ -205,7 +205,7 @@ final class ModelHostMachine extends HostMachine {
                 assertThat(isCopying).as("a node starts on an incomplete copy").isFalse();
                 cluster.contents.setAll(read(files.data().resolve(CONTENTS)));
                 if (model.recordOf(name).isFork()) {
-                    assertThat(cluster.contents.path(ROLE_SECRET).asText())
+                    assertThat(cluster.contents.path(ROLE_SECRET).asString(""))
                             .isEqualTo(node.secret().reveal());
                 }
                 cluster.initialize(read(files.data().resolve("patroni.dynamic.json")));
@@ -287,7 +287,9 @@ final class ModelHostMachine extends HostMachine {
         return new SharedRepository() {
             @Override
             public @Nullable String repositoryOf(ClusterConfig config) {
-                return ApiJson.parse(config.json()).at("/tamada/backup/repository").textValue();
+                return ApiJson.parse(config.json())
+                        .at("/tamada/backup/repository")
+                        .stringValue(null);
             }
 
             @Override

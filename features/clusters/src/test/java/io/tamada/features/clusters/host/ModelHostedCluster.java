@@ -2,8 +2,6 @@ package io.tamada.features.clusters.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.clusters.step.OperationLauncher;
 import io.tamada.features.operations.DependencyStatus;
@@ -30,6 +28,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Gives a [ModelCluster] on the machines of a [HostModel] its REST API, its catalog of databases
 /// and its commands.
@@ -286,7 +286,7 @@ public final class ModelHostedCluster {
         assertThat(isInRecovery()).as("a follower is read-only").isFalse();
         switch (path.length == 3 ? "create" : path[4]) {
             case "create" -> {
-                String database = body.path("name").asText();
+                String database = body.path("name").asString("");
                 model.effect(() -> database(database).set("owner", body.path("owner")));
                 model.effect(() -> database(database).set("extensions", body.path("extensions")));
                 model.effect(() -> database(database).put("dedicated", true));
@@ -294,13 +294,12 @@ public final class ModelHostedCluster {
             case "attachments" -> model.effect(() -> detach(database(path[3]), path[5]));
             case "rotate" -> model.effect(() -> rotations.add(path[3]));
             case "removal" ->
-                    model.effect(
-                            () ->
-                                    database(path[3])
-                                            .withObjectProperty("drop")
-                                            .put(
-                                                    "removal_operation",
-                                                    body.path("operation").textValue()));
+                    model.effect(() ->
+                            database(path[3])
+                                    .withObjectProperty("drop")
+                                    .put(
+                                            "removal_operation",
+                                            body.path("operation").stringValue(null)));
             case "transfer" -> model.effect(() -> contents.set("transfer", body));
             default -> throw new AssertionError("Unexpected request: " + String.join("/", path));
         }
@@ -310,7 +309,7 @@ public final class ModelHostedCluster {
     private static void detach(ObjectNode database, String application) {
         for (String field : List.of("logins", "other_attachments")) {
             database.withArrayProperty(field)
-                    .removeIf(it -> it.path("application").asText().equals(application));
+                    .removeIf(it -> it.path("application").asString("").equals(application));
         }
     }
 
@@ -364,7 +363,7 @@ public final class ModelHostedCluster {
 
     private void restart(String member) {
         restarts.add(member);
-        if (config().at("/postgresql/parameters/" + WORKERS).asText().equals("0")) {
+        if (config().at("/postgresql/parameters/" + WORKERS).asString("").equals("0")) {
             withoutWorkers.add(member);
         } else {
             withoutWorkers.remove(member);

@@ -2,7 +2,6 @@ package io.tamada.features.clusters.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
 import io.tamada.features.clusters.shared.ResourcePlan;
 import io.tamada.rest.api.ApiJson;
@@ -13,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 public class ClusterInventoryTest {
 
@@ -133,7 +133,7 @@ public class ClusterInventoryTest {
     void theFirstFormatIsReadAndIsWrittenUntilAClusterHasAnOrigin() {
         ClusterInventory first = ClusterInventory.EMPTY.with(cluster("shop", "1", 20_000, "a"));
         ObjectNode stored = ApiJson.MAPPER.valueToTree(first);
-        assertThat(stored.path("format").asInt()).isEqualTo(1);
+        assertThat(stored.path("format").asInt(0)).isEqualTo(1);
         stored.remove("released_slots");
         assertThat(ApiJson.MAPPER.convertValue(stored, ClusterInventory.class)).isEqualTo(first);
 

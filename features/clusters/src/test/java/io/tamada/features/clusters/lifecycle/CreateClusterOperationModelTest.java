@@ -86,7 +86,9 @@ class CreateClusterOperationModelTest extends OperationContract<HostModel> {
             assertThat(follower.secrets).containsExactly(HostModel.HOST_SECRET);
             assertThat(source.slots)
                     .containsExactly(
-                            follower.config().at("/standby_cluster/primary_slot_name").asText());
+                            follower.config()
+                                    .at("/standby_cluster/primary_slot_name")
+                                    .asString(""));
         }
 
         @Override

@@ -2,7 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.clusters.host.ModelHostedCluster;
@@ -14,6 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class DedicatedDatabaseDropModelTest extends OperationContract<HostModel> {
 
@@ -46,7 +46,7 @@ class DedicatedDatabaseDropModelTest extends OperationContract<HostModel> {
     }
 
     private static @Nullable String removalOperation(ModelHostedCluster cluster) {
-        return cluster.database("sales").at("/drop/removal_operation").textValue();
+        return cluster.database("sales").at("/drop/removal_operation").stringValue(null);
     }
 
     @Override

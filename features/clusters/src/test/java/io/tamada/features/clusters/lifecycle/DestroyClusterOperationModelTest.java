@@ -2,7 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.clusters.host.HostModel;
 import io.tamada.features.operations.ModelRun;
@@ -14,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class DestroyClusterOperationModelTest extends OperationContract<HostModel> {
 

@@ -2,8 +2,6 @@ package io.tamada.features.clusters.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.config.NewCluster;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ConfiguredRole;
@@ -25,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The rules for the records, the slots and the settings of followers and forks.
 class FollowerRulesTest {
@@ -92,7 +92,7 @@ class FollowerRulesTest {
     void aSourceWithoutALimitForItsWalGetsOne(String source, @Nullable String budget) {
         ObjectNode patch = SourceSlot.addition(config(source), SLOT);
 
-        assertThat(patch.at("/tamada/slot_wal_budget").textValue()).isEqualTo(budget);
+        assertThat(patch.at("/tamada/slot_wal_budget").stringValue(null)).isEqualTo(budget);
         assertThat(FollowerSlots.whyTied(config(source))).isNull();
         assertThat(FollowerSlots.whyTied(config(patch.toString()))).contains("has followers");
     }
@@ -115,12 +115,12 @@ class FollowerRulesTest {
         ClusterConfig source =
                 config(
                         """
-                {'pause': true, 'slots': {'feed': {'type': 'physical'}},
-                 'postgresql': {'pg_hba_primary': ['hostssl app app all md5'], 'parameters_primary': {'archive_command': 'push', 'jit': 'off'},
-                   'pg_hba': ['hostssl all all all scram-sha-256'], 'parameters': {'max_connections': 300,
-                   'shared_buffers': '64GB', 'Archive_Library': 'x', 'archive_command': 'push %p', 'restore_command': 'get %f'}},
-                 'tamada': {'pooling': {'enabled': true}, 'client_address': 'db.example.com', 'backup': {'repository': '/mnt/x'}}}
-                """);
+                        {'pause': true, 'slots': {'feed': {'type': 'physical'}},
+                         'postgresql': {'pg_hba_primary': ['hostssl app app all md5'], 'parameters_primary': {'archive_command': 'push', 'jit': 'off'},
+                           'pg_hba': ['hostssl all all all scram-sha-256'], 'parameters': {'max_connections': 300,
+                           'shared_buffers': '64GB', 'Archive_Library': 'x', 'archive_command': 'push %p', 'restore_command': 'get %f'}},
+                         'tamada': {'pooling': {'enabled': true}, 'client_address': 'db.example.com', 'backup': {'repository': '/mnt/x'}}}
+                        """);
 
         ObjectNode fork = CopiedConfig.of(source, copy(ClusterOrigin.OriginKind.FORK));
 
@@ -137,7 +137,7 @@ class FollowerRulesTest {
                 .containsEntry("max_connections", "300")
                 .doesNotContainKey("shared_buffers")
                 .containsEntry("archive_command", "true");
-        assertThat(fork.at("/postgresql/pg_hba").valueStream().map(JsonNode::asText))
+        assertThat(fork.at("/postgresql/pg_hba").valueStream().map(JsonNode::asString))
                 .containsExactly(
                         "hostssl all postgres,tamada_replicator all scram-sha-256",
                         "hostssl all all all scram-sha-256");

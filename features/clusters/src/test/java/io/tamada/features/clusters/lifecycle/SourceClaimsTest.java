@@ -90,20 +90,20 @@ class SourceClaimsTest {
             quoteCharacter = '"',
             textBlock =
                     """
-            FORK   | 'source': 'live'                               | restore  | false
-            FORK   | 'source': 'live'                               | upgrade  | false
-            FORK   | 'source': 'live'                               | rotation | true
-            FORK   | 'source': 'live'                               | backup   | true
-            FORK   | 'source': 'live'                               | import   | true
-            FORK   | 'source': 'live', 'at': '2027-01-01T00:00:00Z' | restore  | true
-            FORK   | 'source': 'live', 'at': '2027-01-01T00:00:00Z' | upgrade  | false
-            FOLLOW | 'source': 'live'                               | restore  | true
-            FOLLOW | 'source': 'live'                               | restart  | true
-            FOLLOW | 'source': 'live'                               | upgrade  | false
-            FOLLOW | 'source': 'live'                               | rotation | false
-            CREATE | 'identity_of': 'live'                          | restore  | true
-            CREATE | 'identity_of': 'live'                          | rotation | false
-            """)
+                    FORK   | 'source': 'live'                               | restore  | false
+                    FORK   | 'source': 'live'                               | upgrade  | false
+                    FORK   | 'source': 'live'                               | rotation | true
+                    FORK   | 'source': 'live'                               | backup   | true
+                    FORK   | 'source': 'live'                               | import   | true
+                    FORK   | 'source': 'live', 'at': '2027-01-01T00:00:00Z' | restore  | true
+                    FORK   | 'source': 'live', 'at': '2027-01-01T00:00:00Z' | upgrade  | false
+                    FOLLOW | 'source': 'live'                               | restore  | true
+                    FOLLOW | 'source': 'live'                               | restart  | true
+                    FOLLOW | 'source': 'live'                               | upgrade  | false
+                    FOLLOW | 'source': 'live'                               | rotation | false
+                    CREATE | 'identity_of': 'live'                          | restore  | true
+                    CREATE | 'identity_of': 'live'                          | rotation | false
+                    """)
     void anActiveOperationOfTheSourceRefusesOnlyWhatItWouldDamage(
             CreationKind kind, String parameters, String other, boolean succeeds)
             throws InterruptedException {

@@ -58,7 +58,7 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
     }
 
     private static List<String> applicationsInSource(HostModel model) {
-        return model.cluster(SOURCE).database("sales").findValuesAsText("application");
+        return model.cluster(SOURCE).database("sales").findValuesAsString("application");
     }
 
     @Override
@@ -94,7 +94,7 @@ class UnfollowOperationModelTest extends OperationContract<HostModel> {
         assertThat(
                         cluster.config()
                                 .at("/postgresql/parameters/max_logical_replication_workers")
-                                .asInt())
+                                .asInt(0))
                 .isEqualTo(6);
         assertThat(cluster.hasWorkersEverywhere()).isTrue();
     }

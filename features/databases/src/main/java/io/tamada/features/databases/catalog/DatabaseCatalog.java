@@ -101,10 +101,8 @@ public final class DatabaseCatalog {
                         "SELECT document::text FROM tamada_catalog.databases WHERE %s ORDER BY name COLLATE \"C\""
                                 .formatted(condition))
                 .stream()
-                .map(
-                        text ->
-                                ApiJson.MAPPER.convertValue(
-                                        ApiJson.parse(text), ManagedDatabase.class))
+                .map(text ->
+                        ApiJson.MAPPER.convertValue(ApiJson.parse(text), ManagedDatabase.class))
                 .toList();
     }
 

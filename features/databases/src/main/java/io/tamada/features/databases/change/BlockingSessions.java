@@ -28,12 +28,12 @@ final class BlockingSessions implements AutoCloseable {
     /// `CREATE DATABASE` locks its template, which keeps new sessions out.
     private static String termination(long watchedPid) {
         return """
-            SELECT usename, pg_terminate_backend(a.pid)
-            FROM pg_stat_activity AS a JOIN pg_roles AS r ON r.oid = usesysid
-            WHERE NOT rolsuper AND (a.pid = ANY (pg_blocking_pids(%1$d)) OR datname = 'template1' AND EXISTS (
-                SELECT FROM pg_locks
-                WHERE pid = %1$d AND classid = 'pg_database'::regclass AND objid = datid AND mode = 'ShareLock'))
-            """
+        SELECT usename, pg_terminate_backend(a.pid)
+        FROM pg_stat_activity AS a JOIN pg_roles AS r ON r.oid = usesysid
+        WHERE NOT rolsuper AND (a.pid = ANY (pg_blocking_pids(%1$d)) OR datname = 'template1' AND EXISTS (
+            SELECT FROM pg_locks
+            WHERE pid = %1$d AND classid = 'pg_database'::regclass AND objid = datid AND mode = 'ShareLock'))
+        """
                 .formatted(watchedPid);
     }
 
@@ -41,13 +41,13 @@ final class BlockingSessions implements AutoCloseable {
     /// transaction that has just been prepared is probably about to be committed.
     private static String blockingPrepared(long watchedPid) {
         return """
-            prepared < now() - interval '1 s'
-                AND 0 = ANY (pg_blocking_pids(%1$d)) AND transaction IN (
-                    WITH locks AS (SELECT *, ROW(locktype, database, relation, page, tuple, transactionid, classid, objid)::text AS object FROM pg_locks)
-                    SELECT own.transactionid FROM locks AS wanted JOIN locks AS held USING (object)
-                        JOIN locks AS own ON own.virtualtransaction = held.virtualtransaction
-                    WHERE wanted.pid = %1$d AND NOT wanted.granted AND held.pid IS NULL AND own.pid IS NULL)
-            """
+        prepared < now() - interval '1 s'
+            AND 0 = ANY (pg_blocking_pids(%1$d)) AND transaction IN (
+                WITH locks AS (SELECT *, ROW(locktype, database, relation, page, tuple, transactionid, classid, objid)::text AS object FROM pg_locks)
+                SELECT own.transactionid FROM locks AS wanted JOIN locks AS held USING (object)
+                    JOIN locks AS own ON own.virtualtransaction = held.virtualtransaction
+                WHERE wanted.pid = %1$d AND NOT wanted.granted AND held.pid IS NULL AND own.pid IS NULL)
+        """
                 .formatted(watchedPid);
     }
 

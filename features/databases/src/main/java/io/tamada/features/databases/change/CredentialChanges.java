@@ -135,11 +135,10 @@ public final class CredentialChanges {
         var roles = new RoleChanges(session);
         List<Credential> credentials =
                 database.credentials().stream()
-                        .map(
-                                it ->
-                                        chosen.contains(it) && it.isInGracePeriod(now)
-                                                ? roles.expirePrevious(it, now)
-                                                : it)
+                        .map(it ->
+                                chosen.contains(it) && it.isInGracePeriod(now)
+                                        ? roles.expirePrevious(it, now)
+                                        : it)
                         .toList();
         session.catalog().save(database.withCredentials(credentials), roles.statements());
     }

@@ -121,11 +121,9 @@ public final class DatabaseReconciliation {
                         .filter(it -> !applied.contains(it) || !present.contains(it.name()))
                         .toList(),
                 session.catalog().disabled().stream()
-                        .filter(
-                                it ->
-                                        enabled.contains(it.name())
-                                                || needsAttention(
-                                                        Objects.requireNonNull(it.drop()), now))
+                        .filter(it ->
+                                enabled.contains(it.name())
+                                        || needsAttention(Objects.requireNonNull(it.drop()), now))
                         .map(ManagedDatabase::name)
                         .toList(),
                 session.catalog().exists() || !declared.isEmpty());

@@ -30,13 +30,13 @@ record TemplateLeftovers(ChangeSession session) {
                         ? "UNION ALL SELECT 'PARAMETER', parname, paracl FROM pg_parameter_acl"
                         : "";
         return """
-            SELECT format('GRANT %%s ON %%s %%I TO %%I %%s', privilege_type, kind, name, rolname,
-                CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
-            FROM (SELECT 'DATABASE', datname::text, datacl FROM pg_database
-                  UNION ALL SELECT 'TABLESPACE', spcname, spcacl FROM pg_tablespace %s) AS objects (kind, name, acl),
-                aclexplode(acl) JOIN pg_roles ON pg_roles.oid = grantee
-            WHERE rolname = ?
-            """
+        SELECT format('GRANT %%s ON %%s %%I TO %%I %%s', privilege_type, kind, name, rolname,
+            CASE WHEN is_grantable THEN 'WITH GRANT OPTION' END)
+        FROM (SELECT 'DATABASE', datname::text, datacl FROM pg_database
+              UNION ALL SELECT 'TABLESPACE', spcname, spcacl FROM pg_tablespace %s) AS objects (kind, name, acl),
+            aclexplode(acl) JOIN pg_roles ON pg_roles.oid = grantee
+        WHERE rolname = ?
+        """
                 .formatted(parameters);
     }
 

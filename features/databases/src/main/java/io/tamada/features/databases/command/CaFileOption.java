@@ -37,10 +37,9 @@ final class CaFileOption {
         ConnectionDocument document = client.get(addTo(path, options), ConnectionDocument.class);
         boolean isMissing =
                 document.variables().entrySet().stream()
-                        .anyMatch(
-                                it ->
-                                        it.getKey().endsWith("_" + ConnectionVariable.SSLROOTCERT)
-                                                && !Files.isReadable(Path.of(it.getValue())));
+                        .anyMatch(it ->
+                                it.getKey().endsWith("_" + ConnectionVariable.SSLROOTCERT)
+                                        && !Files.isReadable(Path.of(it.getValue())));
         if (file != null || !isMissing || document.caCertificate() == null) {
             return document;
         }

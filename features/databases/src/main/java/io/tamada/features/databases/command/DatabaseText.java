@@ -62,12 +62,11 @@ final class DatabaseText {
             return String.join(", ", database.applications());
         }
         return database.attachments().stream()
-                .map(
-                        it ->
-                                it.application()
-                                        + (it.cluster().equals(database.cluster())
-                                                ? ""
-                                                : " (" + it.cluster() + ")"))
+                .map(it ->
+                        it.application()
+                                + (it.cluster().equals(database.cluster())
+                                        ? ""
+                                        : " (" + it.cluster() + ")"))
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining(", "));
@@ -109,17 +108,15 @@ final class DatabaseText {
                         List.of("Login", "Application", "Variable", "State", "Used by"),
                         Set.of(),
                         logins.stream()
-                                .map(
-                                        it ->
-                                                List.of(
-                                                        it.role(),
-                                                        Objects.requireNonNullElse(
-                                                                it.application(), ""),
-                                                        it.variable(),
-                                                        it.state().equals("previous")
-                                                                ? "valid until " + it.validUntil()
-                                                                : it.state(),
-                                                        clients(it)))
+                                .map(it ->
+                                        List.of(
+                                                it.role(),
+                                                Objects.requireNonNullElse(it.application(), ""),
+                                                it.variable(),
+                                                it.state().equals("previous")
+                                                        ? "valid until " + it.validUntil()
+                                                        : it.state(),
+                                                clients(it)))
                                 .toList())
                 .text();
     }
@@ -139,10 +136,8 @@ final class DatabaseText {
                                 .formatted(application);
         boolean hasGracePeriod =
                 details.logins().stream()
-                        .filter(
-                                login ->
-                                        application == null
-                                                || application.equals(login.application()))
+                        .filter(login ->
+                                application == null || application.equals(login.application()))
                         .anyMatch(login -> login.state().equals("previous"));
         return (isFinished ? "" : variables)
                 + (hasGracePeriod
@@ -153,18 +148,15 @@ final class DatabaseText {
 
     private static String clients(LoginDetails login) {
         return login.clients().stream()
-                .map(
-                        it ->
-                                "%s%s: %d on %s"
-                                        .formatted(
-                                                it.address(),
-                                                it.applicationName().isEmpty()
-                                                        ? ""
-                                                        : " ("
-                                                                + printable(it.applicationName())
-                                                                + ")",
-                                                it.sessions(),
-                                                it.member()))
+                .map(it ->
+                        "%s%s: %d on %s"
+                                .formatted(
+                                        it.address(),
+                                        it.applicationName().isEmpty()
+                                                ? ""
+                                                : " (" + printable(it.applicationName()) + ")",
+                                        it.sessions(),
+                                        it.member()))
                 .collect(Collectors.joining("\n"));
     }
 

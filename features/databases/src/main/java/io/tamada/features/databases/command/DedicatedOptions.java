@@ -1,6 +1,5 @@
 package io.tamada.features.databases.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -24,6 +23,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The options with which `tamada db create` creates a cluster for the database.
 final class DedicatedOptions {

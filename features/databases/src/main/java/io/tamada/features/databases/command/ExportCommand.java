@@ -64,7 +64,8 @@ final class ExportCommand extends DbSubcommand.SingleDatabaseCommand {
                 ELSE format('ALTER DATABASE :"DBNAME" SET %I = %L;', option_name, option_value) END
               FROM pg_db_role_setting JOIN pg_database AS d ON d.oid = setdatabase, pg_options_to_table(setconfig)
               WHERE datname = current_database() AND setrole = 0 AND option_name !~ 'read_only|tablespace|_libraries|^role$') AS t (part, line)
-            ORDER BY part, line""";
+            ORDER BY part, line\
+            """;
 
     private static final String PSQL =
             "psql --no-psqlrc --quiet --set=ON_ERROR_STOP=1 --dbname=\"$TARGET_URL\"";

@@ -111,10 +111,9 @@ public enum ClientDriver {
             case PSYCOPG ->
                     DriverCode.psycopg(
                             url.singles().stream()
-                                    .map(
-                                            single ->
-                                                    LibpqUrl.withTimeouts(
-                                                            single, isPatient(document, variable)))
+                                    .map(single ->
+                                            LibpqUrl.withTimeouts(
+                                                    single, isPatient(document, variable)))
                                     .toList(),
                             mayBePooled(document, variable) ? ", prepare_threshold=None" : "");
             case NODE_POSTGRES -> DriverCode.nodePostgres(url, timeoutMillis);

@@ -37,18 +37,15 @@ public final class KnownAddresses {
                 nodes.put(name, new Sighting(addresses, null));
             }
         }
-        nodes.replaceAll(
-                (name, seen) ->
-                        seen.absentSince() == null && view.member(name) == null
-                                ? new Sighting(seen.addresses(), now)
-                                : seen);
+        nodes.replaceAll((name, seen) ->
+                seen.absentSince() == null && view.member(name) == null
+                        ? new Sighting(seen.addresses(), now)
+                        : seen);
         nodes.values()
-                .removeIf(
-                        seen ->
-                                seen.absentSince() != null
-                                        && (view.hasLeft(seen.addresses().name())
-                                                || now.isAtOrAfter(
-                                                        seen.absentSince().plus(RETENTION))));
+                .removeIf(seen ->
+                        seen.absentSince() != null
+                                && (view.hasLeft(seen.addresses().name())
+                                        || now.isAtOrAfter(seen.absentSince().plus(RETENTION))));
     }
 
     /// Whether a later observation may drop a member although the cluster has not changed.

@@ -1,6 +1,5 @@
 package io.tamada.features.databases.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.ProblemException;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Asks for a database.
 ///
@@ -55,17 +55,17 @@ public record DatabaseRequest(
                 item.propertyStream()
                         .allMatch(
                                 it -> Set.of("name", "owner", "extensions").contains(it.getKey()));
-        if (!hasKnownKeys || !(name.isTextual() || name.isIntegralNumber()) || listed.isObject()) {
+        if (!hasKnownKeys || !(name.isString() || name.isIntegralNumber()) || listed.isObject()) {
             return null;
         }
         List<String> extensions =
-                listed.isTextual()
-                        ? Stream.of(listed.asText().split(",", -1)).map(String::strip).toList()
-                        : listed.valueStream().map(JsonNode::asText).toList();
+                listed.isString()
+                        ? Stream.of(listed.asString("").split(",", -1)).map(String::strip).toList()
+                        : listed.valueStream().map(it -> it.asString("")).toList();
         try {
             return new DatabaseRequest(
-                            name.asText(),
-                            owner.isMissingNode() || owner.isNull() ? null : owner.asText(),
+                            name.asString(""),
+                            owner.isMissingNode() || owner.isNull() ? null : owner.asString(""),
                             extensions,
                             true)
                     .checked();

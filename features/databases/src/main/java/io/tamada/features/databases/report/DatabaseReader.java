@@ -55,9 +55,9 @@ public final class DatabaseReader {
         ManagedDatabase database = session.catalog().get(name);
         String query =
                 """
-            SELECT usename, coalesce(host(client_addr), 'local'), application_name, count(*)
-              FROM pg_stat_activity WHERE usename IN %s GROUP BY 1, 2, 3 ORDER BY 1, 2, 3 LIMIT 200
-            """
+                SELECT usename, coalesce(host(client_addr), 'local'), application_name, count(*)
+                  FROM pg_stat_activity WHERE usename IN %s GROUP BY 1, 2, 3 ORDER BY 1, 2, 3 LIMIT 200
+                """
                         .formatted(ChangeSession.list(database.loginRoles()));
         Map<String, List<SqlRow>> clients = new TreeMap<>(session.site().queryStandbys(query));
         clients.put(member, session.sql().rows(query));
@@ -134,13 +134,12 @@ public final class DatabaseReader {
         }
         return documents.stream()
                 .reduce(ConnectionDocument::plus)
-                .orElseThrow(
-                        () ->
-                                new ProblemException(
-                                        404,
-                                        "application_not_found",
-                                        "The application %1$s is attached to no database. Run tamada db attach DATABASE --app %1$s."
-                                                .formatted(application)));
+                .orElseThrow(() ->
+                        new ProblemException(
+                                404,
+                                "application_not_found",
+                                "The application %1$s is attached to no database. Run tamada db attach DATABASE --app %1$s."
+                                        .formatted(application)));
     }
 
     private ConnectionStrings.PlainLogin plain(ManagedDatabase database, Credential.LoginPair login)
@@ -162,18 +161,13 @@ public final class DatabaseReader {
             String role,
             Map<String, List<SqlRow>> rowsByMember) {
         List<LoginClient> clients = new ArrayList<>();
-        rowsByMember.forEach(
-                (member, rows) ->
-                        rows.stream()
-                                .filter(row -> row.text(1).equals(role))
-                                .map(
-                                        row ->
-                                                new LoginClient(
-                                                        member,
-                                                        row.text(2),
-                                                        row.text(3),
-                                                        (int) row.number(4)))
-                                .forEach(clients::add));
+        rowsByMember.forEach((member, rows) ->
+                rows.stream()
+                        .filter(row -> row.text(1).equals(role))
+                        .map(row ->
+                                new LoginClient(
+                                        member, row.text(2), row.text(3), (int) row.number(4)))
+                        .forEach(clients::add));
         boolean isCurrent = role.equals(pair.current());
         String earlier = credential.isInGracePeriod(session.site().now()) ? "previous" : "expired";
         return new LoginDetails(
@@ -221,12 +215,11 @@ public final class DatabaseReader {
             List<Attachment> others =
                     database.attachments().stream()
                             .filter(it -> it.cluster() != null && !site.owns(it))
-                            .map(
-                                    it ->
-                                            Attachment.of(
-                                                    it,
-                                                    database.name(),
-                                                    Objects.requireNonNull(it.cluster())))
+                            .map(it ->
+                                    Attachment.of(
+                                            it,
+                                            database.name(),
+                                            Objects.requireNonNull(it.cluster())))
                             .toList();
             boolean isOwn = site.owns(database.ownCredential());
             summaries.put(

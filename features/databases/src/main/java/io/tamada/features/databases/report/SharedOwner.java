@@ -17,12 +17,12 @@ public record SharedOwner(String database, String owner, String other) {
 
     private static String query(List<String> names) {
         return """
-            SELECT d.datname, pg_get_userbyid(d.datdba), min(other.datname::text COLLATE "C")
-            FROM pg_database AS d, pg_database AS other JOIN pg_roles AS r ON r.oid = other.datdba
-            WHERE d.datname IN %s AND other.oid <> d.oid AND NOT r.rolsuper AND r.rolname <> '%s'
-                AND (pg_has_role(d.datdba, r.oid, 'MEMBER') OR pg_has_role(r.oid, d.datdba, 'MEMBER'))
-            GROUP BY 1, 2 ORDER BY 1
-            """
+        SELECT d.datname, pg_get_userbyid(d.datdba), min(other.datname::text COLLATE "C")
+        FROM pg_database AS d, pg_database AS other JOIN pg_roles AS r ON r.oid = other.datdba
+        WHERE d.datname IN %s AND other.oid <> d.oid AND NOT r.rolsuper AND r.rolname <> '%s'
+            AND (pg_has_role(d.datdba, r.oid, 'MEMBER') OR pg_has_role(r.oid, d.datdba, 'MEMBER'))
+        GROUP BY 1, 2 ORDER BY 1
+        """
                 .formatted(ChangeSession.list(names), DisabledOwner.NAME);
     }
 

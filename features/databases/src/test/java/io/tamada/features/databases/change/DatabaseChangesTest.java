@@ -54,11 +54,10 @@ class DatabaseChangesTest {
 
     static void change(TestPrimary primary, CredentialWork work) {
         var _ =
-                primary.change(
-                        session -> {
-                            work.on(new CredentialChanges(session));
-                            return true;
-                        });
+                primary.change(session -> {
+                    work.on(new CredentialChanges(session));
+                    return true;
+                });
     }
 
     static boolean exists(TestPrimary primary, String name) throws SQLException {
@@ -128,10 +127,8 @@ class DatabaseChangesTest {
                                     "SELECT tableowner FROM pg_tables WHERE tablename = 't'"))
                     .isEqualTo("My-Shop_owner");
             assertThat(primary.query(report, "My-Shop", "TABLE s.t")).isEqualTo("1");
-            assertThatThrownBy(
-                            () ->
-                                    primary.query(
-                                            report, "My-Shop", "BEGIN READ WRITE; DELETE FROM s.t"))
+            assertThatThrownBy(() ->
+                            primary.query(report, "My-Shop", "BEGIN READ WRITE; DELETE FROM s.t"))
                     .hasMessageContaining("permission denied");
             assertThatThrownBy(() -> primary.query(blog, "My-Shop", "SELECT 1"))
                     .hasMessageContaining("permission denied for database");
@@ -275,23 +272,15 @@ class DatabaseChangesTest {
                             "pg_new", "is reserved",
                             "blog_owner", "shares its privileges with the database blog",
                             "blog_ro_a", "shares its privileges with the database blog")
-                    .forEach(
-                            (owner, reason) ->
-                                    assertThatThrownBy(
-                                                    () ->
-                                                            primary.create(
-                                                                    new DatabaseRequest(
-                                                                            "shop", owner, null,
-                                                                            null)))
-                                            .hasMessageContaining(reason));
-            assertThatThrownBy(
-                            () ->
-                                    primary.create(
-                                            new DatabaseRequest(
-                                                    "shop",
-                                                    null,
-                                                    List.of("pg_trgm", "nope"),
-                                                    null)))
+                    .forEach((owner, reason) ->
+                            assertThatThrownBy(() ->
+                                            primary.create(
+                                                    new DatabaseRequest("shop", owner, null, null)))
+                                    .hasMessageContaining(reason));
+            assertThatThrownBy(() ->
+                            primary.create(
+                                    new DatabaseRequest(
+                                            "shop", null, List.of("pg_trgm", "nope"), null)))
                     .hasMessageContaining("extension: found nope, expected");
             assertThatThrownBy(() -> primary.create("legacy")).hasMessageContaining("--adopt");
             assertThatThrownBy(
@@ -354,26 +343,18 @@ class DatabaseChangesTest {
                         primary,
                         changes -> changes.rotate("shop", null, Duration.ofHours(1), false));
                 assertThat(
-                                primary.change(
-                                                session ->
-                                                        new DatabaseReader(session)
-                                                                .show("shop", "db1"))
+                                primary.change(session ->
+                                                new DatabaseReader(session).show("shop", "db1"))
                                         .logins())
                         .filteredOn(login -> !login.clients().isEmpty())
                         .map(login -> login.role() + " " + login.state())
                         .containsExactly("shop_web_a previous");
                 assertThat(primary.query(first, "shop", "SELECT session_user"))
                         .isEqualTo("shop_web_a");
-                assertThatThrownBy(
-                                () ->
-                                        change(
-                                                primary,
-                                                it ->
-                                                        it.rotate(
-                                                                "shop",
-                                                                "web",
-                                                                Duration.ZERO,
-                                                                false)))
+                assertThatThrownBy(() ->
+                                change(
+                                        primary,
+                                        it -> it.rotate("shop", "web", Duration.ZERO, false)))
                         .hasMessageContaining("shop_web_a is valid until");
 
                 change(primary, changes -> changes.finishRotation("shop", null));
@@ -442,11 +423,10 @@ class DatabaseChangesTest {
                     .hasMessageContaining("too many connections for database");
             assertThatThrownBy(() -> primary.create("shop")).hasMessageContaining("undrop");
             var _ =
-                    primary.change(
-                            session -> {
-                                new DatabaseRemover(session).enable("shop");
-                                return true;
-                            });
+                    primary.change(session -> {
+                        new DatabaseRemover(session).enable("shop");
+                        return true;
+                    });
             assertThat(
                             primary.query(
                                     shop,
@@ -481,12 +461,10 @@ class DatabaseChangesTest {
             primary.identity = new CatalogSite("shop", true);
             primary.create("shop");
             var _ =
-                    primary.change(
-                            session -> {
-                                new DatabaseCreator(session)
-                                        .dedicate(session.catalog().get("shop"));
-                                return true;
-                            });
+                    primary.change(session -> {
+                        new DatabaseCreator(session).dedicate(session.catalog().get("shop"));
+                        return true;
+                    });
             assertThatThrownBy(() -> drop(primary, "shop", PendingDrop.DEFAULT_DELAY))
                     .hasMessageContaining("no backup repository");
             primary.backup = new BackupProgress.Complete();
@@ -499,13 +477,11 @@ class DatabaseChangesTest {
             var _ = term.run(primary, primary);
             assertThat(exists(primary, "shop")).as("the final backup must contain it").isTrue();
             permit(primary, "op");
-            assertThatThrownBy(
-                            () ->
-                                    primary.change(
-                                            session -> {
-                                                new DatabaseRemover(session).enable("shop");
-                                                return true;
-                                            }))
+            assertThatThrownBy(() ->
+                            primary.change(session -> {
+                                new DatabaseRemover(session).enable("shop");
+                                return true;
+                            }))
                     .hasMessageContaining("is destroying the cluster");
             permit(primary, null);
 
@@ -520,11 +496,10 @@ class DatabaseChangesTest {
 
     private static void permit(TestPrimary primary, @Nullable String operation) {
         var _ =
-                primary.change(
-                        session -> {
-                            new DatabaseRemover(session).permitRemoval("shop", operation);
-                            return true;
-                        });
+                primary.change(session -> {
+                    new DatabaseRemover(session).permitRemoval("shop", operation);
+                    return true;
+                });
     }
 
     @Test
@@ -547,14 +522,13 @@ class DatabaseChangesTest {
             assertThatThrownBy(() -> primary.variablesOf("web"))
                     .hasMessageContaining("attached to no database");
             var _ =
-                    primary.change(
-                            session -> {
-                                new CatalogTransfer(session)
-                                        .apply(
-                                                new CatalogTransfer.TransferRequest(
-                                                        "main", true, "copy", false));
-                                return true;
-                            });
+                    primary.change(session -> {
+                        new CatalogTransfer(session)
+                                .apply(
+                                        new CatalogTransfer.TransferRequest(
+                                                "main", true, "copy", false));
+                        return true;
+                    });
             assertThat(primary.variablesOf("web")).isEqualTo(web);
         }
     }
@@ -634,11 +608,10 @@ class DatabaseChangesTest {
             Map<String, String> shop = primary.create("shop");
             primary.clusterSecret = "second";
             var _ =
-                    primary.change(
-                            session -> {
-                                session.cipher().refreshCopies();
-                                return true;
-                            });
+                    primary.change(session -> {
+                        session.cipher().refreshCopies();
+                        return true;
+                    });
             primary.secrets.clear();
             assertThat(primary.variables("shop")).isEqualTo(shop);
 

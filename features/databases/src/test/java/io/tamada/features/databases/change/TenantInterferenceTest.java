@@ -39,12 +39,8 @@ class TenantInterferenceTest {
     }
 
     private static void assertCannotAlter(TestPrimary primary, Map<String, String> shop) {
-        assertThatThrownBy(
-                        () ->
-                                primary.query(
-                                        shop,
-                                        "postgres",
-                                        "ALTER DATABASE shop CONNECTION LIMIT -1"))
+        assertThatThrownBy(() ->
+                        primary.query(shop, "postgres", "ALTER DATABASE shop CONNECTION LIMIT -1"))
                 .hasMessageContaining("must be owner");
     }
 
@@ -103,12 +99,11 @@ class TenantInterferenceTest {
 
             primary.query(shop, "postgres", "SET ROLE NONE; ALTER ROLE shop_a PASSWORD 'mine'");
             change(primary, changes -> changes.rotate("shop", null, Duration.ZERO, false));
-            assertThatThrownBy(
-                            () ->
-                                    primary.query(
-                                            Map.of("DB_USER", "shop_a", "DB_PASSWORD", "mine"),
-                                            "postgres",
-                                            "SELECT"))
+            assertThatThrownBy(() ->
+                            primary.query(
+                                    Map.of("DB_USER", "shop_a", "DB_PASSWORD", "mine"),
+                                    "postgres",
+                                    "SELECT"))
                     .hasMessageContaining("authentication failed");
 
             try (Connection elsewhere = primary.login(primary.variables("shop"), "postgres")) {

@@ -114,12 +114,11 @@ final class TestPrimary
     }
 
     ConnectionDocument connection(String name) {
-        return change(
-                session -> {
-                    ManagedDatabase database = session.catalog().get(name);
-                    return new DatabaseReader(session)
-                            .connection(database, List.of(database.ownCredential()), strings);
-                });
+        return change(session -> {
+            ManagedDatabase database = session.catalog().get(name);
+            return new DatabaseReader(session)
+                    .connection(database, List.of(database.ownCredential()), strings);
+        });
     }
 
     Map<String, String> attach(String name, String application, boolean readOnly) {

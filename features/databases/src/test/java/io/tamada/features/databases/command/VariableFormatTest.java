@@ -30,7 +30,7 @@ class VariableFormatTest {
         assertThat(
                         ApiJson.parse(VariableFormat.JSON.write(document, "x"))
                                 .at("/variables/DATABASE_URL")
-                                .asText())
+                                .asString(""))
                 .isEqualTo("a?b&c");
     }
 
@@ -57,10 +57,8 @@ class VariableFormatTest {
         assertThat(ProgramCommands.withVariables(Map.of("DB_NAME", "shop", "HOME", "/"), managed))
                 .containsAllEntriesOf(managed)
                 .containsEntry("HOME", "/");
-        assertThatThrownBy(
-                        () ->
-                                ProgramCommands.withVariables(
-                                        Map.of("DATABASE_URL", "hush"), managed))
+        assertThatThrownBy(() ->
+                        ProgramCommands.withVariables(Map.of("DATABASE_URL", "hush"), managed))
                 .hasMessageContaining("unset DATABASE_URL")
                 .hasMessageNotContaining("hush");
     }

@@ -30,12 +30,11 @@ class ConnectionStringsTest {
             DatabaseSettings settings, boolean pooling, ClientTls tls) {
         List<NodeAddresses> nodes =
                 Stream.of("db1", "db2", "::3")
-                        .map(
-                                host ->
-                                        new NodeAddresses(
-                                                host,
-                                                new HostPort(host, 5432),
-                                                pooling ? new HostPort(host, 6432) : null))
+                        .map(host ->
+                                new NodeAddresses(
+                                        host,
+                                        new HostPort(host, 5432),
+                                        pooling ? new HostPort(host, 6432) : null))
                         .toList();
         var routes = ClientRoutes.of(settings, pooling, nodes, "db1", Set.of("db1", "db2"));
         return new ConnectionStrings(routes, tls)
@@ -263,13 +262,10 @@ class ConnectionStringsTest {
         scene.view =
                 scene.view.withMembers(
                         Stream.of("a", "b")
-                                .map(
-                                        name ->
-                                                ClusterScene.standby(name)
-                                                        .withConnUrl(
-                                                                "postgres://"
-                                                                        + name
-                                                                        + ":5432/postgres"))
+                                .map(name ->
+                                        ClusterScene.standby(name)
+                                                .withConnUrl(
+                                                        "postgres://" + name + ":5432/postgres"))
                                 .toList());
         var nodes = new KnownAddresses();
         nodes.observe(scene.view, scene.now());

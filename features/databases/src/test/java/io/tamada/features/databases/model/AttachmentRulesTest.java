@@ -21,13 +21,12 @@ class AttachmentRulesTest {
                         AttachmentRules.prefix(
                                 ALL, "copy", "shop", new AttachmentRequest("web", null, null)))
                 .isEqualTo("DATABASE_SHOP");
-        assertThatThrownBy(
-                        () ->
-                                AttachmentRules.prefix(
-                                        ALL,
-                                        "copy",
-                                        "shop",
-                                        new AttachmentRequest("web", "DATABASE", null)))
+        assertThatThrownBy(() ->
+                        AttachmentRules.prefix(
+                                ALL,
+                                "copy",
+                                "shop",
+                                new AttachmentRequest("web", "DATABASE", null)))
                 .hasMessageContaining("from the database shop in the cluster main");
     }
 

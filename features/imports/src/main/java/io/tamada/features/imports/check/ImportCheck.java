@@ -327,10 +327,9 @@ public record ImportCheck(
                                 .run(definitions, target.local(), foreign);
                 findings.warnFor(
                         findings.accepted().unmatched().stream()
-                                .filter(
-                                        it ->
-                                                !it.matches(
-                                                        "(rows of|value of|locale|disk space|large objects|setting) .*"))
+                                .filter(it ->
+                                        !it.matches(
+                                                "(rows of|value of|locale|disk space|large objects|setting) .*"))
                                 .toList(),
                         "--accept",
                         "the check has found no difference with these names",
@@ -370,14 +369,13 @@ public record ImportCheck(
             obstacles.add(ownership);
         }
         boolean isRequired = request.method() == ImportMethod.LOGICAL;
-        obstacles.forEach(
-                it ->
-                        diagnosis.add(
-                                new Diagnosis.DoctorFinding(
-                                        isRequired ? Diagnosis.Grade.FAIL : it.grade(),
-                                        it.about(),
-                                        it.text(),
-                                        it.hint())));
+        obstacles.forEach(it ->
+                diagnosis.add(
+                        new Diagnosis.DoctorFinding(
+                                isRequired ? Diagnosis.Grade.FAIL : it.grade(),
+                                it.about(),
+                                it.text(),
+                                it.hint())));
         ImportPlan plan = draft.withLocksSource(ownership == null);
         if (isRequired || (request.method() == null && obstacles.isEmpty())) {
             plan = plan.withMethod(ImportMethod.LOGICAL);

@@ -145,6 +145,7 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
     }
 
     /// Examines the tables that logical replication cannot follow as they are.
+    @SuppressWarnings("MixedMutabilityReturnType")
     private Map<String, FormerIdentity> unreplicated(String tables, boolean setsFullIdentity)
             throws SqlFailure {
         List<String> small = new ArrayList<>();
@@ -154,9 +155,10 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
         for (SqlRow table :
                 unaccepted(
                         """
-                SELECT name, format('ALTER TABLE %%s %%s;', name, CASE relpersistence WHEN 'u' THEN 'SET LOGGED' ELSE 'REPLICA IDENTITY FULL' END),
-                  pg_table_size(oid), relpersistence = 'u', oid::bigint, relreplident = 'n'
-                FROM (%s) AS t WHERE (NOT has_identity OR relpersistence = 'u') AND NOT is_member ORDER BY 3, 1"""
+                        SELECT name, format('ALTER TABLE %%s %%s;', name, CASE relpersistence WHEN 'u' THEN 'SET LOGGED' ELSE 'REPLICA IDENTITY FULL' END),
+                          pg_table_size(oid), relpersistence = 'u', oid::bigint, relreplident = 'n'
+                        FROM (%s) AS t WHERE (NOT has_identity OR relpersistence = 'u') AND NOT is_member ORDER BY 3, 1\
+                        """
                                 .formatted(tables))) {
             bytes += table.number(3);
             if (bytes <= SmallTableCopy.MAX_BYTES) {
@@ -193,11 +195,9 @@ record ReplicationSurvey(CheckFindings findings, ForeignServer server, SqlSessio
             return Map.of();
         }
         Map<String, FormerIdentity> identities = new TreeMap<>();
-        keyless.forEach(
-                table ->
-                        identities.put(
-                                table.text(1),
-                                new FormerIdentity(table.number(5), table.isTrue(6))));
+        keyless.forEach(table ->
+                identities.put(
+                        table.text(1), new FormerIdentity(table.number(5), table.isTrue(6))));
         findings.warnFor(
                 List.copyOf(identities.keySet()),
                 "keys",

@@ -70,19 +70,19 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
     /// there for the application.
     private static String loginsQuery(CopyScope scope) {
         return """
-            WITH tables AS (SELECT c.oid, relowner, relrowsecurity FROM pg_class AS c WHERE relkind IN ('r', 'p') AND %s),
-            logins AS (
-              SELECT rolname, rolsuper, count(*) FILTER (WHERE %s) AS writable, count(*) FILTER (WHERE relowner = r.oid) AS owned,
-                count(*) FILTER (WHERE %2$s AND NOT pg_has_role(r.oid, relowner, 'USAGE')) AS granted,
-                bool_or(%2$s AND relrowsecurity AND NOT pg_has_role(r.oid, relowner, 'USAGE') AND NOT rolbypassrls) AS is_restricted,
-                bool_or(%3$s) AS has_access,
-                EXISTS (SELECT FROM pg_policy, unnest(polroles) AS named WHERE CASE named WHEN 0 THEN false ELSE pg_has_role(r.oid, named, 'USAGE') END) AS is_named,
-                EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.login AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
-              FROM %5$s AS r LEFT JOIN tables AS c ON true WHERE rolname !~ '%4$s' OR rolname = session_user GROUP BY r.oid, r.login, rolname, rolsuper)
-            SELECT rolname, writable > 0, is_named FROM logins WHERE rolname = session_user OR has_access AND (NOT rolsuper OR owned > 0)
-            ORDER BY writable > 0 DESC, is_connected AND (is_restricted OR 2 * writable >= (SELECT count(*) FROM tables)) DESC, is_restricted DESC,
-              2 * granted > (SELECT count(*) FROM tables) DESC, owned DESC, writable DESC, rolname = session_user DESC, rolname LIMIT 200
-            """
+        WITH tables AS (SELECT c.oid, relowner, relrowsecurity FROM pg_class AS c WHERE relkind IN ('r', 'p') AND %s),
+        logins AS (
+          SELECT rolname, rolsuper, count(*) FILTER (WHERE %s) AS writable, count(*) FILTER (WHERE relowner = r.oid) AS owned,
+            count(*) FILTER (WHERE %2$s AND NOT pg_has_role(r.oid, relowner, 'USAGE')) AS granted,
+            bool_or(%2$s AND relrowsecurity AND NOT pg_has_role(r.oid, relowner, 'USAGE') AND NOT rolbypassrls) AS is_restricted,
+            bool_or(%3$s) AS has_access,
+            EXISTS (SELECT FROM pg_policy, unnest(polroles) AS named WHERE CASE named WHEN 0 THEN false ELSE pg_has_role(r.oid, named, 'USAGE') END) AS is_named,
+            EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.login AND datname = current_database() AND application_name !~ '^(tamada|psql$|pg_dump|pgAdmin|DBeaver)') AS is_connected
+          FROM %5$s AS r LEFT JOIN tables AS c ON true WHERE rolname !~ '%4$s' OR rolname = session_user GROUP BY r.oid, r.login, rolname, rolsuper)
+        SELECT rolname, writable > 0, is_named FROM logins WHERE rolname = session_user OR has_access AND (NOT rolsuper OR owned > 0)
+        ORDER BY writable > 0 DESC, is_connected AND (is_restricted OR 2 * writable >= (SELECT count(*) FROM tables)) DESC, is_restricted DESC,
+          2 * granted > (SELECT count(*) FROM tables) DESC, owned DESC, writable DESC, rolname = session_user DESC, rolname LIMIT 200
+        """
                 .formatted(
                         scope.relations(),
                         RowSecurity.canWrite("r.oid"),
@@ -119,11 +119,10 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         List<String> named = contents.policyRoles();
         List<String> own =
                 named.stream()
-                        .filter(
-                                it ->
-                                        !SWITCHED.contains(it)
-                                                && !it.startsWith("pg_")
-                                                && !it.matches(ProviderObjects.ROLES))
+                        .filter(it ->
+                                !SWITCHED.contains(it)
+                                        && !it.startsWith("pg_")
+                                        && !it.matches(ProviderObjects.ROLES))
                         .toList();
         String reader =
                 request.readerRole() == null ? readerOfExport(own, contents) : request.readerRole();
@@ -234,8 +233,9 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         findings.warnFor(
                 source.column(
                         """
-                SELECT format('%%s (%%s)', c.oid::regclass, string_agg(privilege, ', ')) FROM pg_class AS c, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS privilege
-                WHERE relkind IN ('r', 'p') AND NOT relispartition AND %s AND NOT has_table_privilege(%s, c.oid, privilege) GROUP BY c.oid ORDER BY 1"""
+                        SELECT format('%%s (%%s)', c.oid::regclass, string_agg(privilege, ', ')) FROM pg_class AS c, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) AS privilege
+                        WHERE relkind IN ('r', 'p') AND NOT relispartition AND %s AND NOT has_table_privilege(%s, c.oid, privilege) GROUP BY c.oid ORDER BY 1\
+                        """
                                         .formatted(scope.relations(), role)
                                 + CheckFindings.LIMIT),
                 "privileges",
@@ -245,12 +245,13 @@ record RoleSurvey(CheckFindings findings, ImportRequest request) {
         findings.warnFor(
                 source.column(
                         """
-                SELECT unnest(array_remove(ARRAY[CASE WHEN rolsuper THEN 'SUPERUSER' END, CASE WHEN rolcreatedb THEN 'CREATEDB' END, CASE WHEN rolcreaterole THEN 'CREATEROLE' END,
-                  CASE WHEN rolreplication THEN 'REPLICATION' END], NULL)) FROM pg_roles WHERE oid = %1$s
-                UNION ALL SELECT 'membership in ' || roleid::regrole FROM pg_auth_members WHERE member = %1$s AND NOT EXISTS (SELECT FROM pg_class WHERE relowner = roleid)
-                  AND pg_get_userbyid(roleid) <> ALL (%2$s)
-                UNION ALL SELECT 'writing to ' || c.oid::regclass FROM pg_class AS c JOIN pg_depend ON (classid, objid, deptype) = (c.tableoid, c.oid, 'e')
-                WHERE relkind = 'r' AND c.oid NOT IN (SELECT unnest(extconfig) FROM pg_extension) AND %3$s AND NOT (SELECT rolsuper FROM pg_roles WHERE oid = %1$s)"""
+                        SELECT unnest(array_remove(ARRAY[CASE WHEN rolsuper THEN 'SUPERUSER' END, CASE WHEN rolcreatedb THEN 'CREATEDB' END, CASE WHEN rolcreaterole THEN 'CREATEROLE' END,
+                          CASE WHEN rolreplication THEN 'REPLICATION' END], NULL)) FROM pg_roles WHERE oid = %1$s
+                        UNION ALL SELECT 'membership in ' || roleid::regrole FROM pg_auth_members WHERE member = %1$s AND NOT EXISTS (SELECT FROM pg_class WHERE relowner = roleid)
+                          AND pg_get_userbyid(roleid) <> ALL (%2$s)
+                        UNION ALL SELECT 'writing to ' || c.oid::regclass FROM pg_class AS c JOIN pg_depend ON (classid, objid, deptype) = (c.tableoid, c.oid, 'e')
+                        WHERE relkind = 'r' AND c.oid NOT IN (SELECT unnest(extconfig) FROM pg_extension) AND %3$s AND NOT (SELECT rolsuper FROM pg_roles WHERE oid = %1$s)\
+                        """
                                         .formatted(
                                                 role,
                                                 CopyScope.array(roles.named()),

@@ -128,13 +128,13 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
         return source
                 .rows(
                         """
-                WITH RECURSIVE chain AS (
-                  SELECT oid, 0 AS depth FROM pg_extension
-                  UNION SELECT objid, depth + 1 FROM chain JOIN pg_depend ON refobjid = chain.oid
-                  WHERE classid = 'pg_extension'::regclass AND refclassid = classid AND depth < 100)
-                SELECT extname, nspname FROM chain JOIN pg_extension AS e ON e.oid = chain.oid JOIN pg_namespace AS n ON n.oid = extnamespace
-                GROUP BY 1, 2 ORDER BY max(depth), 1
-                """)
+                        WITH RECURSIVE chain AS (
+                          SELECT oid, 0 AS depth FROM pg_extension
+                          UNION SELECT objid, depth + 1 FROM chain JOIN pg_depend ON refobjid = chain.oid
+                          WHERE classid = 'pg_extension'::regclass AND refclassid = classid AND depth < 100)
+                        SELECT extname, nspname FROM chain JOIN pg_extension AS e ON e.oid = chain.oid JOIN pg_namespace AS n ON n.oid = extnamespace
+                        GROUP BY 1, 2 ORDER BY max(depth), 1
+                        """)
                 .stream()
                 .map(row -> new SourceExtension(row.text(1), row.text(2)))
                 .toList();
@@ -151,10 +151,10 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
         findings.warnFor(
                 source.column(
                         """
-                SELECT DISTINCT format('%s of %s', option_name, setrole::regrole) FROM pg_db_role_setting, pg_options_to_table(setconfig)
-                WHERE setrole <> 0 AND pg_get_userbyid(setrole) <> ? AND (setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
-                  OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384 UNION SELECT (aclexplode(relacl)).grantee FROM pg_class WHERE oid >= 16384 AND cardinality(relacl) > 0)) ORDER BY 1
-                """
+                        SELECT DISTINCT format('%s of %s', option_name, setrole::regrole) FROM pg_db_role_setting, pg_options_to_table(setconfig)
+                        WHERE setrole <> 0 AND pg_get_userbyid(setrole) <> ? AND (setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())
+                          OR setdatabase = 0 AND setrole IN (SELECT relowner FROM pg_class WHERE oid >= 16384 UNION SELECT (aclexplode(relacl)).grantee FROM pg_class WHERE oid >= 16384 AND cardinality(relacl) > 0)) ORDER BY 1
+                        """
                                 + CheckFindings.LIMIT,
                         application),
                 "settings",
@@ -228,9 +228,9 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
         List<String> grants =
                 source.column(
                         """
-                SELECT format('GRANT %%s TO %%I;', relowner::regrole, session_user) FROM (%s) AS t WHERE NOT pg_has_role(relowner, 'USAGE')
-                UNION SELECT format('GRANT CREATE ON DATABASE %%I TO %%I;', current_database(), session_user) WHERE NOT has_database_privilege(current_database(), 'CREATE') ORDER BY 1
-                """
+                        SELECT format('GRANT %%s TO %%I;', relowner::regrole, session_user) FROM (%s) AS t WHERE NOT pg_has_role(relowner, 'USAGE')
+                        UNION SELECT format('GRANT CREATE ON DATABASE %%I TO %%I;', current_database(), session_user) WHERE NOT has_database_privilege(current_database(), 'CREATE') ORDER BY 1
+                        """
                                 .formatted(WriteBlock.tables(scope)));
         return grants.isEmpty()
                 ? null
@@ -246,13 +246,13 @@ record SourceSurvey(CheckFindings findings, ForeignServer server, SqlSession sou
         findings.warnFor(
                 source.column(
                         """
-                SELECT 'event trigger ' || evtname FROM pg_event_trigger AS t JOIN pg_proc AS p ON p.oid = evtfoid
-                WHERE pronamespace IN (SELECT oid FROM pg_namespace WHERE %s) AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = t.tableoid AND objid = t.oid AND deptype = 'e')
-                UNION ALL SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^%s'
-                UNION ALL SELECT 'subscription ' || subname FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
-                UNION ALL SELECT 'invalid index ' || c.oid::regclass FROM pg_class AS c JOIN pg_index ON indexrelid = c.oid WHERE relkind = 'i' AND NOT indisvalid
-                        UNION ALL SELECT DISTINCT 'security labels of ' || provider FROM pg_seclabel ORDER BY 1
-                """
+                        SELECT 'event trigger ' || evtname FROM pg_event_trigger AS t JOIN pg_proc AS p ON p.oid = evtfoid
+                        WHERE pronamespace IN (SELECT oid FROM pg_namespace WHERE %s) AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = t.tableoid AND objid = t.oid AND deptype = 'e')
+                        UNION ALL SELECT 'publication ' || pubname FROM pg_publication WHERE pubname !~ '^%s'
+                        UNION ALL SELECT 'subscription ' || subname FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
+                        UNION ALL SELECT 'invalid index ' || c.oid::regclass FROM pg_class AS c JOIN pg_index ON indexrelid = c.oid WHERE relkind = 'i' AND NOT indisvalid
+                                UNION ALL SELECT DISTINCT 'security labels of ' || provider FROM pg_seclabel ORDER BY 1
+                        """
                                 .formatted(scope.schemas(), CopyScope.IMPORT_PREFIX)),
                 "objects",
                 "these are not copied",

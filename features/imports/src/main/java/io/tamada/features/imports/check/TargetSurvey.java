@@ -77,10 +77,9 @@ record TargetSurvey(
             String name = extension.name();
             List<String> lacking =
                     available.entrySet().stream()
-                            .filter(
-                                    it ->
-                                            it.getValue().stream()
-                                                    .noneMatch(row -> row.text(1).equals(name)))
+                            .filter(it ->
+                                    it.getValue().stream()
+                                            .noneMatch(row -> row.text(1).equals(name)))
                             .map(Map.Entry::getKey)
                             .toList();
             if (findings.accepts("extension " + name)

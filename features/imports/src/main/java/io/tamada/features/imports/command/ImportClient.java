@@ -114,11 +114,10 @@ final class ImportClient {
         try (Stream<Path> files =
                 isDirectory
                         ? Files.list(dump)
-                                .filter(
-                                        it ->
-                                                it.getFileName()
-                                                        .toString()
-                                                        .matches(UploadedDump.DIRECTORY_FILE))
+                                .filter(it ->
+                                        it.getFileName()
+                                                .toString()
+                                                .matches(UploadedDump.DIRECTORY_FILE))
                         : Stream.of(dump)) {
             for (Path file : (Iterable<Path>) files::iterator) {
                 String path =

@@ -48,12 +48,11 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
         Path wanted = tools.work().resolve("wanted.list");
         tools.require("pg_restore", List.of("--list", "--file=" + listing(), archive.toString()));
         try (BufferedWriter out = Files.newBufferedWriter(wanted)) {
-            forEachEntry(
-                    (id, entry) -> {
-                        if (entry == null || !entry.isOmittedBy(plan)) {
-                            out.write(id + ";\n");
-                        }
-                    });
+            forEachEntry((id, entry) -> {
+                if (entry == null || !entry.isOmittedBy(plan)) {
+                    out.write(id + ";\n");
+                }
+            });
         }
         boolean hasSucceeded =
                 tools.run(
@@ -118,14 +117,13 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
             }
         }
         Map<DumpEntry, String> rejections = new LinkedHashMap<>();
-        forEachEntry(
-                (id, entry) -> {
-                    String error = errors.get(id);
-                    if (error != null) {
-                        rejections.putIfAbsent(
-                                entry == null ? new DumpEntry("ENTRY", "-", id) : entry, error);
-                    }
-                });
+        forEachEntry((id, entry) -> {
+            String error = errors.get(id);
+            if (error != null) {
+                rejections.putIfAbsent(
+                        entry == null ? new DumpEntry("ENTRY", "-", id) : entry, error);
+            }
+        });
         if (!hasReachedEnd || rejections.isEmpty()) {
             String failure = tools.failureOf("pg_restore");
             throw DAMAGE.matcher(failure).find()
@@ -177,12 +175,10 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
                     .filter(Matcher::matches)
                     .filter(error -> !error.group(2).startsWith("current transaction is aborted"))
                     .limit(MAX_REJECTIONS)
-                    .forEach(
-                            error ->
-                                    errors.putIfAbsent(
-                                            Long.parseLong(error.group(1)),
-                                            error.group(2)
-                                                    .replaceFirst(" at character \\d+$", "")));
+                    .forEach(error ->
+                            errors.putIfAbsent(
+                                    Long.parseLong(error.group(1)),
+                                    error.group(2).replaceFirst(" at character \\d+$", "")));
         }
         if (!hasSucceeded && Tool.lastLines(tools.log(), 0).contains("DISCARD ALL")) {
             throw new ImportFailure("The file begins a transaction, and does not commit it.");
@@ -201,11 +197,10 @@ public record DumpRestore(ImportPlan plan, ImportTools tools, String connection)
     public static List<CopyDifference> differences(
             ImportPlan plan, Map<DumpEntry, String> rejections) {
         return rejections.entrySet().stream()
-                .map(
-                        it ->
-                                new CopyDifference(
-                                        plan.differenceOf(it.getKey().label()),
-                                        "is rejected here: " + it.getValue()))
+                .map(it ->
+                        new CopyDifference(
+                                plan.differenceOf(it.getKey().label()),
+                                "is rejected here: " + it.getValue()))
                 .toList();
     }
 }

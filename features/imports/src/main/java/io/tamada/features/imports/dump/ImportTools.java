@@ -79,10 +79,9 @@ public record ImportTools(Function<String, Path> programs, Path work, ToolWatch 
         try (BufferedReader output = lines(log())) {
             String errors =
                     output.lines()
-                            .filter(
-                                    line ->
-                                            line.matches(
-                                                    "\\S+ (error|FATAL): .*|\\S+ detail: (Error message|server version).*"))
+                            .filter(line ->
+                                    line.matches(
+                                            "\\S+ (error|FATAL): .*|\\S+ detail: (Error message|server version).*"))
                             .limit(2)
                             .collect(Collectors.joining(" "));
             return "%s has failed: %s."

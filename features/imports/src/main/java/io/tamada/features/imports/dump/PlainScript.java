@@ -132,27 +132,23 @@ public record PlainScript(Path file) {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             List<ScriptPiece> stored = new ArrayList<>();
-            forEachPiece(
-                    (piece, object) -> {
-                        var statement = new ScriptStatement(piece.text());
-                        if (isOmitted(piece, object, plan)) {
-                            blank(channel, piece);
-                        } else {
-                            shorten(channel, piece, statement.withoutAuthorization());
-                        }
-                        // The session cannot be replaced, so it gets what a new one would have.
-                        if (object.isLine() && statement.asSessionSetting() != null) {
-                            stored.add(piece);
-                        } else if (ClusterDump.databaseOf(piece.text()) != null) {
-                            for (ScriptPiece it : stored) {
-                                shorten(
-                                        channel,
-                                        it,
-                                        new ScriptStatement(it.text()).asSessionSetting());
-                            }
-                            stored.clear();
-                        }
-                    });
+            forEachPiece((piece, object) -> {
+                var statement = new ScriptStatement(piece.text());
+                if (isOmitted(piece, object, plan)) {
+                    blank(channel, piece);
+                } else {
+                    shorten(channel, piece, statement.withoutAuthorization());
+                }
+                // The session cannot be replaced, so it gets what a new one would have.
+                if (object.isLine() && statement.asSessionSetting() != null) {
+                    stored.add(piece);
+                } else if (ClusterDump.databaseOf(piece.text()) != null) {
+                    for (ScriptPiece it : stored) {
+                        shorten(channel, it, new ScriptStatement(it.text()).asSessionSetting());
+                    }
+                    stored.clear();
+                }
+            });
         }
     }
 
@@ -204,14 +200,12 @@ public record PlainScript(Path file) {
         Map<DumpEntry, String> objects = new LinkedHashMap<>();
         NavigableMap<Long, String> remaining = new TreeMap<>(errors);
         if (!remaining.isEmpty()) {
-            forEachPiece(
-                    (piece, object) -> {
-                        while (!remaining.isEmpty() && remaining.firstKey() <= piece.lastLine()) {
-                            objects.putIfAbsent(
-                                    object,
-                                    Objects.requireNonNull(remaining.pollFirstEntry()).getValue());
-                        }
-                    });
+            forEachPiece((piece, object) -> {
+                while (!remaining.isEmpty() && remaining.firstKey() <= piece.lastLine()) {
+                    objects.putIfAbsent(
+                            object, Objects.requireNonNull(remaining.pollFirstEntry()).getValue());
+                }
+            });
         }
         remaining.forEach((line, error) -> objects.putIfAbsent(DumpEntry.ofLine(line), error));
         return objects;

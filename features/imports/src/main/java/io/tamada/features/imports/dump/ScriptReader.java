@@ -73,6 +73,7 @@ final class ScriptReader implements AutoCloseable {
 
     /// The tag of a dollar quote, and the text since the latest dollar sign in its body.
     private final StringBuilder tag = new StringBuilder();
+
     private @Nullable StringBuilder closing;
 
     ScriptReader(Path script) throws IOException {

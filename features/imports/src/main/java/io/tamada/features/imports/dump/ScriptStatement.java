@@ -116,14 +116,11 @@ record ScriptStatement(String text) {
             return value.matches("(?s)['\"].*") ? unquoted(value) : value;
         }
         return ESCAPE.matcher(value.substring(2, value.length() - 1))
-                .replaceAll(
-                        found -> {
-                            String letter = found.group(1) == null ? "'" : found.group(1);
-                            return Matcher.quoteReplacement(
-                                    "bfnrt".contains(letter)
-                                            ? ("\\" + letter).translateEscapes()
-                                            : letter);
-                        });
+                .replaceAll(found -> {
+                    String letter = found.group(1) == null ? "'" : found.group(1);
+                    return Matcher.quoteReplacement(
+                            "bfnrt".contains(letter) ? ("\\" + letter).translateEscapes() : letter);
+                });
     }
 
     private static List<String> values(String list) {
@@ -220,10 +217,8 @@ record ScriptStatement(String text) {
         return found == null
                 ? List.of()
                 : values(found.group(1)).stream()
-                        .filter(
-                                it ->
-                                        !it.matches(
-                                                "(?i)public|current_user|current_role|session_user"))
+                        .filter(it ->
+                                !it.matches("(?i)public|current_user|current_role|session_user"))
                         .map(ScriptStatement::unquoted)
                         .toList();
     }
@@ -279,13 +274,12 @@ record ScriptStatement(String text) {
         Map<String, String> options = new HashMap<>();
         OPTION.matcher(text)
                 .results()
-                .forEach(
-                        it ->
-                                options.put(
-                                        it.group(1),
-                                        it.group(2) == null
-                                                ? it.group(3)
-                                                : it.group(2).replace("''", "'")));
+                .forEach(it ->
+                        options.put(
+                                it.group(1),
+                                it.group(2) == null
+                                        ? it.group(3)
+                                        : it.group(2).replace("''", "'")));
         String both = options.getOrDefault("LOCALE", "C");
         return options.containsKey("ENCODING")
                 ? new DatabaseLocale(

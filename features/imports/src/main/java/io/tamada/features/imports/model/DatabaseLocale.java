@@ -26,10 +26,10 @@ public record DatabaseLocale(
         SqlRow row =
                 session.row(
                         """
-                SELECT getdatabaseencoding(), d ->> 'datcollate', d ->> 'datctype', coalesce(d ->> 'datlocprovider', 'c'),
-                  coalesce(d ->> 'datlocale', d ->> 'daticulocale', ''), coalesce(d ->> 'daticurules', '')
-                FROM pg_database AS x, to_jsonb(x) AS d WHERE datname = current_database()
-                """);
+                        SELECT getdatabaseencoding(), d ->> 'datcollate', d ->> 'datctype', coalesce(d ->> 'datlocprovider', 'c'),
+                          coalesce(d ->> 'datlocale', d ->> 'daticulocale', ''), coalesce(d ->> 'daticurules', '')
+                        FROM pg_database AS x, to_jsonb(x) AS d WHERE datname = current_database()
+                        """);
         return new DatabaseLocale(
                 row.text(1), row.text(2), row.text(3), row.text(4), row.text(5), row.text(6));
     }

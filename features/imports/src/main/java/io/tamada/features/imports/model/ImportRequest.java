@@ -74,12 +74,11 @@ public record ImportRequest(
         if (names != null
                 && (names.size() > MAX_NAMES
                         || names.stream()
-                                .anyMatch(
-                                        it ->
-                                                it == null
-                                                        || it.isBlank()
-                                                        || it.length() > MAX_NAME_LENGTH
-                                                        || it.contains("\0")))) {
+                                .anyMatch(it ->
+                                        it == null
+                                                || it.isBlank()
+                                                || it.length() > MAX_NAME_LENGTH
+                                                || it.contains("\0")))) {
             throw ProblemException.invalidRequest(
                     "%s: expected at most %d names, each with 1 to %d characters"
                             .formatted(field, MAX_NAMES, MAX_NAME_LENGTH));

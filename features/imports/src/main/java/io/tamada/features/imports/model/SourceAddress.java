@@ -80,15 +80,12 @@ public record SourceAddress(
             // A misspelled keyword must not turn the verification of the server off.
             String meant =
                     Stream.of("sslmode", "sslrootcert")
-                            .filter(
-                                    it ->
-                                            !USED.contains(keyword)
-                                                    && keyword.length() < 20
-                                                    && Spelling.distance(
-                                                                    keyword.toLowerCase(
-                                                                            Locale.ROOT),
-                                                                    it)
-                                                            <= 2)
+                            .filter(it ->
+                                    !USED.contains(keyword)
+                                            && keyword.length() < 20
+                                            && Spelling.distance(
+                                                            keyword.toLowerCase(Locale.ROOT), it)
+                                                    <= 2)
                             .findFirst()
                             .orElse(null);
             if (meant != null) {
@@ -122,11 +119,10 @@ public record SourceAddress(
                         .map(form -> form.matcher(text))
                         .filter(Matcher::matches)
                         .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        invalid(
-                                                "other text",
-                                                "a URL such as postgresql://USER:PASSWORD@HOST:5432/DATABASE, with %40 for each @ in a name or a password"));
+                        .orElseThrow(() ->
+                                invalid(
+                                        "other text",
+                                        "a URL such as postgresql://USER:PASSWORD@HOST:5432/DATABASE, with %40 for each @ in a name or a password"));
         Map<String, String> words = new HashMap<>();
         if (url.group(1) != null) {
             String[] login = url.group(1).split(":", 2);
@@ -143,11 +139,10 @@ public record SourceAddress(
             words.put(
                     "port",
                     hosts.stream()
-                            .map(
-                                    it ->
-                                            it.matches(".*:\\d+")
-                                                    ? it.replaceFirst(".*:", "")
-                                                    : "" + DEFAULT_PORT)
+                            .map(it ->
+                                    it.matches(".*:\\d+")
+                                            ? it.replaceFirst(".*:", "")
+                                            : "" + DEFAULT_PORT)
                             .collect(Collectors.joining(",")));
         }
         words.put("dbname", decoded(Objects.requireNonNullElse(url.group(3), "")));

@@ -87,10 +87,9 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
                                         .formatted(
                                                 plan().replicates()
                                                                 && plan().accepted().stream()
-                                                                        .noneMatch(
-                                                                                it ->
-                                                                                        it.contains(
-                                                                                                "rows of table"))
+                                                                        .noneMatch(it ->
+                                                                                it.contains(
+                                                                                        "rows of table"))
                                                         ? "false"
                                                         : "true"))
                         == null;
@@ -151,14 +150,13 @@ public record AgentImportSite(ImportResources resources) implements ImportSite {
 
     @Override
     public void verify() throws IOException, SqlFailure, InterruptedException {
-        once(
-                () -> {
-                    try {
-                        new CopyVerification(resources).run();
-                    } catch (ImportFailure failure) {
-                        discardInherited(failure);
-                    }
-                });
+        once(() -> {
+            try {
+                new CopyVerification(resources).run();
+            } catch (ImportFailure failure) {
+                discardInherited(failure);
+            }
+        });
     }
 
     @Override

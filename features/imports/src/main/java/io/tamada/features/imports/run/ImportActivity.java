@@ -50,6 +50,7 @@ public final class ImportActivity {
     /// The position of the slot when it last advanced, and the errors of the subscription until
     /// then.
     private String confirmed = "";
+
     private long errorsBefore;
 
     private String fingerprint = "";

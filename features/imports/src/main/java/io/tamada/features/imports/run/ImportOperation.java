@@ -1,6 +1,5 @@
 package io.tamada.features.imports.run;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `import-database`. The steps before the point of no return share one rule, so each
 /// of them copies again if a failover has made that necessary.

@@ -108,8 +108,7 @@ public record ImportResources(FeatureContext context, ImportPlan plan, ImportAct
         if (login == null) {
             throw new ImportFailure("The secret store no longer has the login of the source.");
         }
-        return ForeignServer.of(
-                ApiJson.MAPPER.readValue(login, SourceLogin.class), plan.name(), work());
+        return ForeignServer.of(ApiJson.read(login, SourceLogin.class), plan.name(), work());
     }
 
     /// @param accepted differences in addition to those of the plan.

@@ -144,18 +144,16 @@ final class InitialCopy {
         ImportTools tools =
                 resources
                         .tools()
-                        .reportingTo(
-                                tables -> {
-                                    resources.requireHealth();
-                                    activity.report(
-                                            tables,
-                                            plan.tables(),
-                                            superuser
-                                                    .row(
-                                                            "SELECT pg_database_size(current_database())")
-                                                    .number(1),
-                                            plan.sourceBytes());
-                                });
+                        .reportingTo(tables -> {
+                            resources.requireHealth();
+                            activity.report(
+                                    tables,
+                                    plan.tables(),
+                                    superuser
+                                            .row("SELECT pg_database_size(current_database())")
+                                            .number(1),
+                                    plan.sourceBytes());
+                        });
         return new DumpRestore(plan, tools, target.toolConnection(resources.work()));
     }
 
@@ -218,15 +216,14 @@ final class InitialCopy {
                 "--file=" + directory);
         resources
                 .tools()
-                .reportingTo(
-                        tables -> {
-                            resources.requireHealth();
-                            activity.report(
-                                    tables,
-                                    plan.tables(),
-                                    Files.exists(directory) ? DurableFiles.size(directory) : 0,
-                                    isCompressed ? 0 : plan.tableBytes());
-                        })
+                .reportingTo(tables -> {
+                    resources.requireHealth();
+                    activity.report(
+                            tables,
+                            plan.tables(),
+                            Files.exists(directory) ? DurableFiles.size(directory) : 0,
+                            isCompressed ? 0 : plan.tableBytes());
+                })
                 .require("pg_dump", arguments);
     }
 

@@ -71,7 +71,8 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
             """
             SELECT lower(option_name) AS name, option_value AS value, setrole <> 0 AS is_own, setdatabase <> 0 AS is_local
             FROM pg_db_role_setting, pg_options_to_table(setconfig)
-            WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) AND (setrole = 0 OR pg_get_userbyid(setrole) = %s)""";
+            WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database())) AND (setrole = 0 OR pg_get_userbyid(setrole) = %s)\
+            """;
 
     /// Selects the schemas that `"$user"` in a search path can stand for. The logins here have
     /// other names.
@@ -218,18 +219,18 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
     /// its own role, which are replaced with those of the application's role.
     private static String effective(String role, List<String> names, Map<String, String> inFiles) {
         return """
-            WITH stored AS (
-              SELECT DISTINCT ON (name) * FROM (%4$s UNION ALL SELECT key, value, false, NULL FROM json_each_text(%3$s)) AS t ORDER BY name, is_own DESC, is_local DESC NULLS LAST),
-            hidden AS (SELECT DISTINCT name FROM (%5$s) AS t WHERE is_own AND session_user <> %1$s),
-            names AS (SELECT name FROM stored UNION SELECT unnest(%2$s)
-              UNION SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction|idle_.*)_timeout$' AND setting <> '0')
-            SELECT coalesce(json_object_agg(n.name, CASE
-              WHEN n.name = 'client_encoding' OR s.name IS NULL THEN coalesce(t.value, CASE WHEN h.name IS NULL THEN current_setting(n.name, true) END)
-              WHEN source = 'client' OR %1$s = session_user OR t.is_own IS NOT TRUE AND h.name IS NULL THEN CASE n.name WHEN 'search_path' THEN reset_val ELSE current_setting(n.name) END
-              WHEN context = 'user' AND n.name !~ 'search_path|tablespace|^transaction_[ird]' THEN set_config(n.name, coalesce(t.value, boot_val), true)
-              ELSE coalesce(t.value, boot_val) END), '{}')
-            FROM names AS n LEFT JOIN stored AS t USING (name) LEFT JOIN hidden AS h USING (name) LEFT JOIN pg_settings AS s ON lower(s.name) = n.name
-            """
+        WITH stored AS (
+          SELECT DISTINCT ON (name) * FROM (%4$s UNION ALL SELECT key, value, false, NULL FROM json_each_text(%3$s)) AS t ORDER BY name, is_own DESC, is_local DESC NULLS LAST),
+        hidden AS (SELECT DISTINCT name FROM (%5$s) AS t WHERE is_own AND session_user <> %1$s),
+        names AS (SELECT name FROM stored UNION SELECT unnest(%2$s)
+          UNION SELECT name FROM pg_settings WHERE name ~ '^(statement|lock|transaction|idle_.*)_timeout$' AND setting <> '0')
+        SELECT coalesce(json_object_agg(n.name, CASE
+          WHEN n.name = 'client_encoding' OR s.name IS NULL THEN coalesce(t.value, CASE WHEN h.name IS NULL THEN current_setting(n.name, true) END)
+          WHEN source = 'client' OR %1$s = session_user OR t.is_own IS NOT TRUE AND h.name IS NULL THEN CASE n.name WHEN 'search_path' THEN reset_val ELSE current_setting(n.name) END
+          WHEN context = 'user' AND n.name !~ 'search_path|tablespace|^transaction_[ird]' THEN set_config(n.name, coalesce(t.value, boot_val), true)
+          ELSE coalesce(t.value, boot_val) END), '{}')
+        FROM names AS n LEFT JOIN stored AS t USING (name) LEFT JOIN hidden AS h USING (name) LEFT JOIN pg_settings AS s ON lower(s.name) = n.name
+        """
                 .formatted(
                         role,
                         CopyScope.array(names),
@@ -242,7 +243,7 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
         Map<String, String> settings = new TreeMap<>();
         ApiJson.parse(Files.readString(file)).properties().stream()
                 .filter(it -> !it.getValue().isNull())
-                .forEach(it -> settings.put(it.getKey(), it.getValue().asText()));
+                .forEach(it -> settings.put(it.getKey(), it.getValue().asString("")));
         return settings;
     }
 
@@ -310,23 +311,21 @@ public record ApplicationSettings(ImportPlan plan, ImportTools tools) {
                         Map.of());
         Stream<CopyDifference> differences =
                 MeaningSettings.differing(expected, found).entrySet().stream()
-                        .filter(
-                                it ->
-                                        !isTolerated(
-                                                it.getKey(),
-                                                it.getValue(),
-                                                pair.accepted().has(pair.nameOf("locale"))))
-                        .map(
-                                it ->
-                                        new CopyDifference(
-                                                pair.nameOf("setting " + it.getKey()),
-                                                isCustom(it.getKey())
-                                                        ? "has another value here"
-                                                        : "is '%s' in the source, and '%s' here"
-                                                                .formatted(
-                                                                        it.getValue(),
-                                                                        found.getOrDefault(
-                                                                                it.getKey(), ""))));
+                        .filter(it ->
+                                !isTolerated(
+                                        it.getKey(),
+                                        it.getValue(),
+                                        pair.accepted().has(pair.nameOf("locale"))))
+                        .map(it ->
+                                new CopyDifference(
+                                        pair.nameOf("setting " + it.getKey()),
+                                        isCustom(it.getKey())
+                                                ? "has another value here"
+                                                : "is '%s' in the source, and '%s' here"
+                                                        .formatted(
+                                                                it.getValue(),
+                                                                found.getOrDefault(
+                                                                        it.getKey(), ""))));
         return Stream.concat(obstacles(server, pair.source()).stream(), differences)
                 .filter(it -> !pair.accepted().has(it.name()))
                 .toList();

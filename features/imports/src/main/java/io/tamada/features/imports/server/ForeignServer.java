@@ -36,7 +36,8 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
             """
             SELECT oid, format('GRANT %s TO %I;', lomowner::regrole, session_user) FROM pg_largeobject_metadata
             WHERE NOT pg_has_role(lomowner, 'USAGE') AND NOT EXISTS (
-              SELECT FROM aclexplode(lomacl) WHERE privilege_type = 'SELECT' AND CASE grantee WHEN 0 THEN true ELSE pg_has_role(grantee, 'USAGE') END)""";
+              SELECT FROM aclexplode(lomacl) WHERE privilege_type = 'SELECT' AND CASE grantee WHEN 0 THEN true ELSE pg_has_role(grantee, 'USAGE') END)\
+            """;
 
     private static final List<Path> SYSTEM_CERTIFICATES =
             List.of(
@@ -171,9 +172,8 @@ public record ForeignServer(ClientLogin login, Path work) implements CopyServer 
                                         + toolConnection(
                                                 "-c lc_monetary=C -c default_transaction_isolation=read\\ committed")));
         plan.omittedSchemas()
-                .forEach(
-                        schema ->
-                                arguments.add("--exclude-schema=" + SqlSession.identifier(schema)));
+                .forEach(schema ->
+                        arguments.add("--exclude-schema=" + SqlSession.identifier(schema)));
         try (SqlSession session = connect()) {
             if (plan.accepts("large objects")
                     && session.value(UNREADABLE_LARGE_OBJECTS + " LIMIT 1") != null) {

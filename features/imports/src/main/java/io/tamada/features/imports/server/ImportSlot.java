@@ -59,11 +59,8 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
                 List<String> tables =
                         rows.stream()
                                 .map(row -> row.text(1))
-                                .filter(
-                                        table ->
-                                                !accepted.has(
-                                                        plan.differenceOf(
-                                                                "rows of table " + table)))
+                                .filter(table ->
+                                        !accepted.has(plan.differenceOf("rows of table " + table)))
                                 .toList();
                 if (!tables.isEmpty()) {
                     changes.run(
@@ -114,10 +111,10 @@ public record ImportSlot(ImportPlan plan, SqlSession source) {
         return source
                 .rows(
                         """
-                SELECT greatest(pg_current_wal_lsn() - restart_lsn, 0)::bigint, greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0)::bigint, coalesce(confirmed_flush_lsn::text, ''),
-                          coalesce(CASE WHEN confirmed_flush_lsn IS NULL THEN array_to_string(pg_blocking_pids(active_pid), ', ') END, '')
-                FROM pg_replication_slots AS s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost'
-                """,
+                        SELECT greatest(pg_current_wal_lsn() - restart_lsn, 0)::bigint, greatest(pg_current_wal_lsn() - confirmed_flush_lsn, 0)::bigint, coalesce(confirmed_flush_lsn::text, ''),
+                                  coalesce(CASE WHEN confirmed_flush_lsn IS NULL THEN array_to_string(pg_blocking_pids(active_pid), ', ') END, '')
+                        FROM pg_replication_slots AS s WHERE slot_name = ? AND restart_lsn IS NOT NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost'
+                        """,
                         plan.name())
                 .stream()
                 .map(row -> new SlotUsage(row.number(1), row.number(2), row.text(3), row.text(4)))

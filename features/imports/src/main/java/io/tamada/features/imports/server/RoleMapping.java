@@ -62,14 +62,14 @@ public record RoleMapping(
     /// only named where that has an effect.
     private String policies(ImportRoles roles) {
         return """
-            SELECT format('ALTER POLICY %%I ON %%s TO %%s', polname, polrelid::regclass, string_agg(DISTINCT quote_ident(successor), ', '))
-            FROM pg_policy JOIN pg_class AS c ON c.oid = polrelid JOIN pg_roles AS r ON r.oid = ANY (polroles), unnest(ARRAY[
-              CASE WHEN rolname = %1$s OR rolname = ANY (%2$s) AND relforcerowsecurity THEN %3$s END,
-              CASE WHEN rolname = ANY (%4$s) THEN %5$s END,
-              CASE WHEN rolname NOT IN (%1$s, %6$s) OR NOT %7$s THEN rolname::text END]) AS successor
-            WHERE pg_get_userbyid(relowner) = current_user AND successor IS NOT NULL GROUP BY polname, polrelid
-            HAVING bool_or(successor IN (%3$s, %5$s))
-            """
+        SELECT format('ALTER POLICY %%I ON %%s TO %%s', polname, polrelid::regclass, string_agg(DISTINCT quote_ident(successor), ', '))
+        FROM pg_policy JOIN pg_class AS c ON c.oid = polrelid JOIN pg_roles AS r ON r.oid = ANY (polroles), unnest(ARRAY[
+          CASE WHEN rolname = %1$s OR rolname = ANY (%2$s) AND relforcerowsecurity THEN %3$s END,
+          CASE WHEN rolname = ANY (%4$s) THEN %5$s END,
+          CASE WHEN rolname NOT IN (%1$s, %6$s) OR NOT %7$s THEN rolname::text END]) AS successor
+        WHERE pg_get_userbyid(relowner) = current_user AND successor IS NOT NULL GROUP BY polname, polrelid
+        HAVING bool_or(successor IN (%3$s, %5$s))
+        """
                 .formatted(
                         SqlSession.literal(Objects.requireNonNullElse(roles.application(), "")),
                         CopyScope.array(roles.ofApplication()),
@@ -123,11 +123,11 @@ public record RoleMapping(
     /// Selects what the reader cannot read in the source, with the columns that it can.
     private String hiddenRelations(String role) {
         return """
-            SELECT c.oid::regclass::text, (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
-              AND relkind <> 'S' AND has_schema_privilege(%1$s, relnamespace, 'USAGE') AND has_column_privilege(%1$s, c.oid, attnum, 'SELECT'))
-            FROM pg_class AS c WHERE relkind IN ('r', 'p', 'v', 'm', 'S') AND %2$s
-              AND NOT (has_schema_privilege(%1$s, relnamespace, 'USAGE') AND has_table_privilege(%1$s, c.oid, 'SELECT'))
-            """
+        SELECT c.oid::regclass::text, (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+          AND relkind <> 'S' AND has_schema_privilege(%1$s, relnamespace, 'USAGE') AND has_column_privilege(%1$s, c.oid, attnum, 'SELECT'))
+        FROM pg_class AS c WHERE relkind IN ('r', 'p', 'v', 'm', 'S') AND %2$s
+          AND NOT (has_schema_privilege(%1$s, relnamespace, 'USAGE') AND has_table_privilege(%1$s, c.oid, 'SELECT'))
+        """
                 .formatted(role, plan.scope().relations());
     }
 }

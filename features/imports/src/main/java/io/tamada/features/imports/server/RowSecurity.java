@@ -11,7 +11,8 @@ public final class RowSecurity {
             """
             coalesce((SELECT s.oid FROM pg_db_role_setting, pg_options_to_table(setconfig), pg_roles AS s
               WHERE setrole = l.oid AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
-                AND option_name = 'role' AND s.rolname = option_value ORDER BY setdatabase DESC LIMIT 1), l.oid)""";
+                AND option_name = 'role' AND s.rolname = option_value ORDER BY setdatabase DESC LIMIT 1), l.oid)\
+            """;
 
     /// The logins, each with the OID and the attributes of the role as which it acts.
     public static final String LOGINS =

@@ -96,9 +96,9 @@ public record SourceChanges(ImportPlan plan, SqlSession source) {
         String owner =
                 source.value(
                         """
-                SELECT datdba::regrole::text FROM pg_database WHERE datname = current_database() AND pg_has_role(datdba, 'USAGE')
-                  AND has_database_privilege(datdba, oid, 'CREATE') AND NOT current_setting('is_superuser')::bool
-                """);
+                        SELECT datdba::regrole::text FROM pg_database WHERE datname = current_database() AND pg_has_role(datdba, 'USAGE')
+                          AND has_database_privilege(datdba, oid, 'CREATE') AND NOT current_setting('is_superuser')::bool
+                        """);
         return owner == null
                 ? grants
                 : Stream.concat(Stream.of("SCHEMA " + plan.name()), Stream.of(objects))

@@ -23,9 +23,10 @@ public record TargetSchema(ImportPlan plan) {
     /// function gets one for the time of the import. The name of the import at its end marks it.
     private String searchPaths(String condition) {
         return """
-                UPDATE pg_proc SET proconfig = array_append(proconfig, format('search_path=%%s, %%s, %s', %s, pronamespace::regnamespace))
-                WHERE %s AND prosqlbody IS NULL AND prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal'))
-                  AND NOT EXISTS (SELECT FROM unnest(proconfig) AS c WHERE c ~ '^search_path=')"""
+        UPDATE pg_proc SET proconfig = array_append(proconfig, format('search_path=%%s, %%s, %s', %s, pronamespace::regnamespace))
+        WHERE %s AND prosqlbody IS NULL AND prolang NOT IN (SELECT oid FROM pg_language WHERE lanname IN ('c', 'internal'))
+          AND NOT EXISTS (SELECT FROM unnest(proconfig) AS c WHERE c ~ '^search_path=')\
+        """
                 .formatted(plan.name(), literal(plan.searchPath()), condition);
     }
 
@@ -85,10 +86,10 @@ public record TargetSchema(ImportPlan plan) {
         for (String grant :
                 superuser.column(
                         """
-                SELECT format('GRANT %s ON %s TO %I; GRANT USAGE ON SCHEMA %s TO %3$I', CASE relkind WHEN 'S' THEN 'ALL' ELSE 'SELECT, INSERT, UPDATE, DELETE' END,
-                  c.oid::regclass, ?::text, relnamespace::regnamespace)
-                FROM pg_extension JOIN pg_class AS c ON c.oid = ANY (extconfig) WHERE strpos(current_setting('shared_preload_libraries'), extname) = 0
-                """,
+                        SELECT format('GRANT %s ON %s TO %I; GRANT USAGE ON SCHEMA %s TO %3$I', CASE relkind WHEN 'S' THEN 'ALL' ELSE 'SELECT, INSERT, UPDATE, DELETE' END,
+                          c.oid::regclass, ?::text, relnamespace::regnamespace)
+                        FROM pg_extension JOIN pg_class AS c ON c.oid = ANY (extconfig) WHERE strpos(current_setting('shared_preload_libraries'), extname) = 0
+                        """,
                         owner)) {
             superuser.execute(grant);
         }
@@ -106,7 +107,8 @@ public record TargetSchema(ImportPlan plan) {
                   ELSIF session_user <> current_user THEN
                     RAISE insufficient_privilege;
                   END IF;
-                END"""
+                END\
+                """
                         .formatted(
                                 searchPaths(
                                         "oid IN (SELECT objid FROM pg_event_trigger_ddl_commands()) AND "
@@ -128,8 +130,9 @@ public record TargetSchema(ImportPlan plan) {
         for (String schema :
                 superuser.column(
                         """
-                SELECT nspname FROM pg_namespace AS n WHERE nspname !~ '^pg_' AND NOT EXISTS (SELECT FROM pg_depend
-                  WHERE (classid, objid, deptype) = (n.tableoid, n.oid, 'e') OR (refclassid, refobjid) = (n.tableoid, n.oid))""")) {
+                        SELECT nspname FROM pg_namespace AS n WHERE nspname !~ '^pg_' AND NOT EXISTS (SELECT FROM pg_depend
+                          WHERE (classid, objid, deptype) = (n.tableoid, n.oid, 'e') OR (refclassid, refobjid) = (n.tableoid, n.oid))\
+                        """)) {
             if (!before.contains(schema) && !plan.providesSchema(schema)) {
                 superuser.execute(
                         plan.functionPaths() == FunctionPaths.NONE
@@ -166,6 +169,7 @@ public record TargetSchema(ImportPlan plan) {
                   FOR routine IN SELECT oid FROM pg_proc WHERE prosecdef AND provolatile = 'v' AND pg_get_userbyid(proowner) = current_user LOOP
                     EXECUTE format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC', routine);
                   END LOOP;
-                END $$""");
+                END $$\
+                """);
     }
 }

@@ -52,17 +52,14 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
                                 login.text(1),
                                 writes ? ofOwner : ofReader,
                                 writes ? "the logins that write" : "the read-only logins")
-                        .forEach(
-                                (table, text) ->
-                                        found.putIfAbsent(
-                                                "role " + login.text(1),
-                                                "has no successor here; of %s, %s; if it is still needed, name it in %s"
-                                                        .formatted(
-                                                                table,
-                                                                text,
-                                                                writes
-                                                                        ? "--app-role"
-                                                                        : "--reader-role")));
+                        .forEach((table, text) ->
+                                found.putIfAbsent(
+                                        "role " + login.text(1),
+                                        "has no successor here; of %s, %s; if it is still needed, name it in %s"
+                                                .formatted(
+                                                        table,
+                                                        text,
+                                                        writes ? "--app-role" : "--reader-role")));
             }
         }
         byName(found);
@@ -177,16 +174,16 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
     /// Selects the tables and the views whose rows depend on the name of the role.
     private String byNameQuery(String restricted) {
         return """
-            WITH asking AS (SELECT oid, proname FROM pg_proc WHERE oid >= 16384 AND prokind = 'f'
-                AND CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END ~* '\\m(current_user|session_user|current_role|pg_has_role)\\M(?![.'']|\\s*[(]\\s*[)])'),
-            callers AS (SELECT oid FROM asking UNION SELECT p.oid FROM pg_proc AS p, asking WHERE p.oid >= 16384 AND strpos(prosrc, asking.proname || '(') > 0),
-            definitions AS (
-              SELECT polrelid AS relation, tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid)) AS text FROM pg_policy
-              UNION ALL SELECT ev_class, tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_type = '1')
-            SELECT DISTINCT c.oid::regclass::text, relkind IN ('v', 'm') FROM definitions AS d JOIN pg_class AS c ON c.oid = relation
-            WHERE %s AND (relkind = 'v' OR %s) AND (text ~ '\\m(CURRENT_USER|SESSION_USER|CURRENT_ROLE|USER|pg_has_role)\\M|"(current|session)_user"[(]'
-              OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (d.tableoid, d.oid, 'pg_proc'::regclass) AND refobjid IN (TABLE callers)))
-            """
+        WITH asking AS (SELECT oid, proname FROM pg_proc WHERE oid >= 16384 AND prokind = 'f'
+            AND CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END ~* '\\m(current_user|session_user|current_role|pg_has_role)\\M(?![.'']|\\s*[(]\\s*[)])'),
+        callers AS (SELECT oid FROM asking UNION SELECT p.oid FROM pg_proc AS p, asking WHERE p.oid >= 16384 AND strpos(prosrc, asking.proname || '(') > 0),
+        definitions AS (
+          SELECT polrelid AS relation, tableoid, oid, concat(pg_get_expr(polqual, polrelid), ' ', pg_get_expr(polwithcheck, polrelid)) AS text FROM pg_policy
+          UNION ALL SELECT ev_class, tableoid, oid, pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384 AND ev_type = '1')
+        SELECT DISTINCT c.oid::regclass::text, relkind IN ('v', 'm') FROM definitions AS d JOIN pg_class AS c ON c.oid = relation
+        WHERE %s AND (relkind = 'v' OR %s) AND (text ~ '\\m(CURRENT_USER|SESSION_USER|CURRENT_ROLE|USER|pg_has_role)\\M|"(current|session)_user"[(]'
+          OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (d.tableoid, d.oid, 'pg_proc'::regclass) AND refobjid IN (TABLE callers)))
+        """
                 .formatted(plan().scope().relations(), restricted);
     }
 
@@ -194,10 +191,10 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
     /// write.
     private String otherLoginsQuery() {
         return """
-            SELECT rolname, bool_or(%s) FROM %s AS r, pg_class AS c
-            WHERE rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
-            GROUP BY 1 ORDER BY 1 LIMIT 100
-            """
+        SELECT rolname, bool_or(%s) FROM %s AS r, pg_class AS c
+        WHERE rolname !~ '%s' AND rolname <> ALL (%s) AND %s AND %s AND %s AND NOT pg_has_role(r.oid, relowner, 'USAGE')
+        GROUP BY 1 ORDER BY 1 LIMIT 100
+        """
                 .formatted(
                         RowSecurity.canWrite("r.oid"),
                         RowSecurity.LOGINS,
@@ -228,10 +225,10 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
     /// Selects each table with row-level security, and what the role sees of it.
     private String visibilityQuery(String isRestricted, String role, String condition) {
         return """
-            SELECT c.oid::regclass::text, CASE WHEN %s THEN coalesce('the rows that the policies ' || (
-              SELECT string_agg(quote_ident(polname), ', ' ORDER BY polname) FROM pg_policy WHERE polrelid = c.oid AND %s) || ' allow', 'no rows') ELSE 'all rows' END
-            FROM pg_class AS c WHERE relrowsecurity AND %s AND %s
-            """
+        SELECT c.oid::regclass::text, CASE WHEN %s THEN coalesce('the rows that the policies ' || (
+          SELECT string_agg(quote_ident(polname), ', ' ORDER BY polname) FROM pg_policy WHERE polrelid = c.oid AND %s) || ' allow', 'no rows') ELSE 'all rows' END
+        FROM pg_class AS c WHERE relrowsecurity AND %s AND %s
+        """
                 .formatted(
                         isRestricted,
                         RowSecurity.appliesTo(role),
@@ -246,15 +243,14 @@ public record VisibleRows(RoleMapping mapping, AcceptedDifferences accepted) {
         String role = RowSecurity.oidOf(name);
         Map<String, String> differences = new TreeMap<>();
         visibility(source, RowSecurity.isRestricted(role), role, RowSecurity.canUse(role))
-                .forEach(
-                        (table, seen) -> {
-                            if (!seen.equals(here.getOrDefault(table, seen))) {
-                                differences.put(
-                                        table,
-                                        "%s sees %s in the source, but %s see %s here"
-                                                .formatted(name, seen, successor, here.get(table)));
-                            }
-                        });
+                .forEach((table, seen) -> {
+                    if (!seen.equals(here.getOrDefault(table, seen))) {
+                        differences.put(
+                                table,
+                                "%s sees %s in the source, but %s see %s here"
+                                        .formatted(name, seen, successor, here.get(table)));
+                    }
+                });
         return differences;
     }
 }

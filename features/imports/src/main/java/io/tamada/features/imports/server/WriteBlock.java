@@ -53,7 +53,8 @@ public record WriteBlock(ImportPlan plan, SqlSession source) {
                     RAISE read_only_sql_transaction USING MESSAGE = 'this database has been moved to another server, and accepts no writes', HINT = %4$s;
                   END IF;
                   RETURN NULL;
-                END"""
+                END\
+                """
                         .formatted(
                                 source.row(
                                                 "SELECT '%s.block'::regclass::oid"
@@ -125,7 +126,8 @@ public record WriteBlock(ImportPlan plan, SqlSession source) {
         String locks =
                 """
                 pg_locks WHERE database = (SELECT oid FROM pg_database WHERE datname = current_database()) AND relation IN (%s)
-                  AND mode IN ('RowExclusiveLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')"""
+                  AND mode IN ('RowExclusiveLock', 'ShareRowExclusiveLock', 'ExclusiveLock', 'AccessExclusiveLock')\
+                """
                         .formatted(blockedTables());
         String writers =
                 "SELECT DISTINCT coalesce(pid, 0) AS pid FROM %s AND (pid IS NULL OR virtualtransaction = ANY (%s))"

@@ -146,16 +146,16 @@ class PlainScriptTest {
         ScriptContents contents =
                 script(
                                 """
-                        ALTER ROLE api WITH NOSUPERUSER NOINHERIT NOCREATEROLE LOGIN;
-                        GRANT staff TO web GRANTED BY postgres;
-                        GRANT tenants TO staff WITH INHERIT TRUE GRANTED BY postgres;
-                        GRANT admins TO web WITH INHERIT FALSE;
-                        GRANT tenants TO api;
-                        ALTER ROLE job SET role TO 'admins';
-                        ALTER ROLE web SET "app.pattern" TO E'^\\\\d''+$';
-                        CREATE POLICY p ON public.t AS RESTRICTIVE TO tenants USING (true);
-                        CREATE POLICY q ON public.t TO admins USING (true);
-                        """)
+                                ALTER ROLE api WITH NOSUPERUSER NOINHERIT NOCREATEROLE LOGIN;
+                                GRANT staff TO web GRANTED BY postgres;
+                                GRANT tenants TO staff WITH INHERIT TRUE GRANTED BY postgres;
+                                GRANT admins TO web WITH INHERIT FALSE;
+                                GRANT tenants TO api;
+                                ALTER ROLE job SET role TO 'admins';
+                                ALTER ROLE web SET "app.pattern" TO E'^\\\\d''+$';
+                                CREATE POLICY p ON public.t AS RESTRICTIVE TO tenants USING (true);
+                                CREATE POLICY q ON public.t TO admins USING (true);
+                                """)
                         .examine(directory.resolve("definitions.sql"), List.of());
         assertThat(contents.policyRolesOf("web")).containsExactly("tenants");
         assertThat(contents.policyRolesOf("api")).isEmpty();

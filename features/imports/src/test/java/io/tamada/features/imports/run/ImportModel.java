@@ -59,10 +59,9 @@ final class ImportModel implements OperationModel {
         this.plan = plan;
         this.hasLogin = plan.method() != ImportMethod.FILE;
         agents =
-                cluster.connect(
-                        (_, request) -> {
-                            throw new AssertionError(request);
-                        });
+                cluster.connect((_, request) -> {
+                    throw new AssertionError(request);
+                });
         cluster.install(this);
     }
 
@@ -107,13 +106,12 @@ final class ImportModel implements OperationModel {
         cluster.switchOver(cluster.standbys().getFirst().name);
         if (target() != null && target() != CopyStage.OPEN) {
             // A file has all its rows before the record of its completion.
-            change(
-                    it ->
-                            it.at(
-                                            plan.replicates() && it.stage() != CopyStage.EMPTY
-                                                    ? CopyStage.VERIFIED
-                                                    : CopyStage.EMPTY)
-                                    .withRows(it.rows() - 1, false));
+            change(it ->
+                    it.at(
+                                    plan.replicates() && it.stage() != CopyStage.EMPTY
+                                            ? CopyStage.VERIFIED
+                                            : CopyStage.EMPTY)
+                            .withRows(it.rows() - 1, false));
         }
     }
 
@@ -227,24 +225,22 @@ final class ImportModel implements OperationModel {
         @Override
         public void verify() {
             replicate();
-            change(
-                    it ->
-                            it.at(
-                                    plan.replicates() && !it.isSubscribed()
-                                            ? CopyStage.EMPTY
-                                            : CopyStage.VERIFIED));
+            change(it ->
+                    it.at(
+                            plan.replicates() && !it.isSubscribed()
+                                    ? CopyStage.EMPTY
+                                    : CopyStage.VERIFIED));
         }
 
         @Override
         public void resume() {
-            change(
-                    it ->
-                            new ImportedCopy(
-                                    CopyStage.COPIED,
-                                    cluster.data().timeline(),
-                                    it.rows(),
-                                    it.isSubscribed(),
-                                    it.hasMarks()));
+            change(it ->
+                    new ImportedCopy(
+                            CopyStage.COPIED,
+                            cluster.data().timeline(),
+                            it.rows(),
+                            it.isSubscribed(),
+                            it.hasMarks()));
         }
 
         @Override
@@ -292,14 +288,9 @@ final class ImportModel implements OperationModel {
 
         @Override
         public void removeMarks() {
-            change(
-                    it ->
-                            new ImportedCopy(
-                                    it.stage(),
-                                    it.timeline(),
-                                    it.rows(),
-                                    it.isSubscribed(),
-                                    false));
+            change(it ->
+                    new ImportedCopy(
+                            it.stage(), it.timeline(), it.rows(), it.isSubscribed(), false));
         }
 
         @Override

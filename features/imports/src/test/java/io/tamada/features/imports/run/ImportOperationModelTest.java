@@ -47,17 +47,16 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
     @Tag("slow")
     void aFailoverAtAnyPointEndsWithAllRowsOrWithNothing() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            run.model().loseLatestCommits();
-                            if (run.finish().state() == OperationState.SUCCEEDED) {
-                                assertApplied(run);
-                            } else {
-                                assertThat(run.operation().result())
-                                        .startsWith("A failover has lost the end of the copy");
-                                assertUndone(run);
-                            }
-                        });
+                .afterEveryCrash(run -> {
+                    run.model().loseLatestCommits();
+                    if (run.finish().state() == OperationState.SUCCEEDED) {
+                        assertApplied(run);
+                    } else {
+                        assertThat(run.operation().result())
+                                .startsWith("A failover has lost the end of the copy");
+                        assertUndone(run);
+                    }
+                });
     }
 
     @Test
@@ -65,19 +64,16 @@ class ImportOperationModelTest extends OperationContract<ImportModel> {
     void anInterruptedFinishThatNobodyRepeatsLeavesTheSourceWritable() throws InterruptedException {
         Assumptions.assumeTrue(method == ImportMethod.LOGICAL);
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            boolean isSealed =
-                                    run.model().stage().compareTo(ImportSite.CopyStage.SEALED) >= 0;
-                            run.model().wantsFinish = false;
-                            run.move(40);
-                            assertThat(run.model().isBlocked).isEqualTo(isSealed);
-                            assertThat(run.operation().state())
-                                    .isEqualTo(
-                                            isSealed
-                                                    ? OperationState.SUCCEEDED
-                                                    : OperationState.RUNNING);
-                        });
+                .afterEveryCrash(run -> {
+                    boolean isSealed =
+                            run.model().stage().compareTo(ImportSite.CopyStage.SEALED) >= 0;
+                    run.model().wantsFinish = false;
+                    run.move(40);
+                    assertThat(run.model().isBlocked).isEqualTo(isSealed);
+                    assertThat(run.operation().state())
+                            .isEqualTo(
+                                    isSealed ? OperationState.SUCCEEDED : OperationState.RUNNING);
+                });
     }
 
     @Test

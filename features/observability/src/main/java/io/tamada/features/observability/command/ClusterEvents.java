@@ -34,9 +34,8 @@ public final class ClusterEvents implements RecordedEvents {
         for (ClusterEvent event : read(settings).after(seq)) {
             text.append("    ").append(line(event)).append('\n');
             event.phases()
-                    .forEach(
-                            (phase, millis) ->
-                                    text.append("        %-8s %6d ms\n".formatted(phase, millis)));
+                    .forEach((phase, millis) ->
+                            text.append("        %-8s %6d ms\n".formatted(phase, millis)));
         }
         return text.toString();
     }

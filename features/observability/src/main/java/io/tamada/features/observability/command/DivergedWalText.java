@@ -19,15 +19,14 @@ final class DivergedWalText {
     /// @param reports the report of each member, by name.
     static String of(Map<String, DivergedWalReport> reports) {
         StringBuilder text = new StringBuilder();
-        reports.forEach(
-                (member, report) -> {
-                    for (AbandonedTimeline timeline : report.timelines()) {
-                        text.append("\nDiverged WAL on ").append(member).append(":\n");
-                        for (String line : lines(member, timeline)) {
-                            text.append("  ").append(Quoting.printable(line)).append('\n');
-                        }
-                    }
-                });
+        reports.forEach((member, report) -> {
+            for (AbandonedTimeline timeline : report.timelines()) {
+                text.append("\nDiverged WAL on ").append(member).append(":\n");
+                for (String line : lines(member, timeline)) {
+                    text.append("  ").append(Quoting.printable(line)).append('\n');
+                }
+            }
+        });
         return text.toString();
     }
 

@@ -1,7 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.OutputFormat;
 import io.tamada.core.cluster.LeaderTerm;
@@ -13,6 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Merges the journal entries of several members in chronological order. Each member takes the
 /// times from its own clock.
@@ -73,66 +73,66 @@ final class EventRows {
         Map<String, Object> whole = new java.util.LinkedHashMap<>();
         whole.put("member", member);
         event.properties()
-                .forEach(
-                        field ->
-                                whole.put(
-                                        field.getKey(),
-                                        field.getValue().isIntegralNumber()
-                                                ? (Object) field.getValue().longValue()
-                                                : field.getValue().asText()));
+                .forEach(field ->
+                        whole.put(
+                                field.getKey(),
+                                field.getValue().isIntegralNumber()
+                                        ? (Object) field.getValue().longValue(0)
+                                        : field.getValue().asString("")));
         rows.add(
                 new EventRow(
                         time(event),
                         List.of(
-                                event.path("time").asText(),
+                                event.path("time").asString(""),
                                 member,
-                                event.path("kind").asText(),
-                                event.path("rule").asText(),
+                                event.path("kind").asString(""),
+                                event.path("rule").asString(""),
                                 what(event),
-                                event.path("timeline").asText(),
-                                event.path("leader").asText()),
+                                event.path("timeline").asString(""),
+                                event.path("leader").asString("")),
                         whole));
     }
 
     private static Instant time(JsonNode event) {
         try {
-            return Instant.parse(event.path("time").asText());
+            return Instant.parse(event.path("time").asString(""));
         } catch (DateTimeException _) {
             return Instant.EPOCH;
         }
     }
 
     static String what(JsonNode event) {
-        String because = event.path("because").asText();
-        return switch (event.path("kind").asText()) {
+        String because = event.path("because").asString("");
+        return switch (event.path("kind").asString("")) {
             case "decision" ->
-                    event.path("sentence").asText() + (because.isEmpty() ? "" : ": " + because);
+                    event.path("sentence").asString("") + (because.isEmpty() ? "" : ": " + because);
             case "operation" ->
-                    event.path("operation").asText()
+                    event.path("operation").asString("")
                             + " "
-                            + event.path("result").asText()
-                            + (event.has("reason") ? ": " + event.path("reason").asText() : "");
+                            + event.path("result").asString("")
+                            + (event.has("reason") ? ": " + event.path("reason").asString("") : "");
             case "leader" ->
                     (event.has("leader")
-                                    ? event.path("leader").asText() + " is the leader"
+                                    ? event.path("leader").asString("") + " is the leader"
                                     : "there is no leader")
                             + (event.has("before")
-                                    ? "; the previous leader was " + event.path("before").asText()
+                                    ? "; the previous leader was "
+                                            + event.path("before").asString("")
                                     : "");
             case "failure" ->
                     "a step failed: "
-                            + event.path("step").asText()
+                            + event.path("step").asString("")
                             + ": "
-                            + event.path("reason").asText();
+                            + event.path("reason").asString("");
             case "agent" ->
                     "the agent has "
-                            + event.path("what").asText().replace("ended", "exited")
+                            + event.path("what").asString("").replace("ended", "exited")
                             + ", version "
-                            + event.path("version").asText();
+                            + event.path("version").asString("");
             case "lost" ->
-                    event.path("lines").asText()
+                    event.path("lines").asString("")
                             + " entries are missing because they could not be written to disk";
-            default -> event.path("what").asText();
+            default -> event.path("what").asString("");
         };
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.text.Quoting;
 import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.rest.api.ApiJson;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// Lists the incidents from the members' journals in chronological order.
 final class IncidentList {
@@ -28,13 +28,15 @@ final class IncidentList {
     /// @param journal the response of `GET /events`. Any other text is ignored.
     void add(String member, String journal) {
         for (JsonNode event : ApiJson.parse(journal)) {
-            String time = event.path("time").asText();
+            String time = event.path("time").asString("");
             if (event.has("cause") && time.compareTo(since) > 0) {
                 lines.add(
                         Quoting.printable(
                                         "  %s  %s: %s"
                                                 .formatted(
-                                                        time, member, event.path("what").asText()))
+                                                        time,
+                                                        member,
+                                                        event.path("what").asString("")))
                                 + "\n");
             }
         }

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 /// Implements `tamada cluster watch`, which shows the dashboard's overview in a terminal.
 @Unaudited
@@ -88,11 +88,12 @@ public final class WatchCommand extends DcsCommand {
             if (overview != null && overview.has("sentence")) {
                 members.putFirst(member.name().value(), member);
                 for (JsonNode row : overview.path("members")) {
-                    String name = row.path("name").asText();
+                    String name = row.path("name").asString("");
                     members.put(
-                            name, Member.at(new MemberName(name), row.path("api_url").asText()));
+                            name,
+                            Member.at(new MemberName(name), row.path("api_url").asString("")));
                 }
-                long after = Math.max(0, overview.path("last_event").asLong() - EVENTS_SHOWN);
+                long after = Math.max(0, overview.path("last_event").asLong(0) - EVENTS_SHOWN);
                 MemberApi.MemberApiResponse answer = api.get(member, "/events?after=" + after);
                 if (answer.isSuccess()) {
                     events = ClusterEvent.listOf(answer.text());

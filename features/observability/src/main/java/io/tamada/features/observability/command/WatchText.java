@@ -1,6 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.TextTable;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.observability.events.ClusterEvent;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// Formats one overview of the cluster for `tamada cluster watch`.
 record WatchText(JsonNode overview, List<ClusterEvent> events) {
@@ -49,19 +49,18 @@ record WatchText(JsonNode overview, List<ClusterEvent> events) {
         List<String> lines = new ArrayList<>(events.stream().map(ClusterEvents::line).toList());
         lines.add(text(overview, "sentence"));
         overview.path("members")
-                .forEach(
-                        row ->
-                                lines.add(
-                                        "%s: %s, %s"
-                                                .formatted(
-                                                        text(row, "name"),
-                                                        text(row, "role"),
-                                                        text(row, "state"))));
+                .forEach(row ->
+                        lines.add(
+                                "%s: %s, %s"
+                                        .formatted(
+                                                text(row, "name"),
+                                                text(row, "role"),
+                                                text(row, "state"))));
         return lines;
     }
 
     private static String takeOver(JsonNode row) {
-        if (row.path("candidate").asBoolean()) {
+        if (row.path("candidate").asBoolean(false)) {
             return "yes";
         }
         return text(row, "role").endsWith("leader")
@@ -70,6 +69,6 @@ record WatchText(JsonNode overview, List<ClusterEvent> events) {
     }
 
     private static String text(JsonNode node, String field) {
-        return Quoting.printable(node.path(field).asText());
+        return Quoting.printable(node.path(field).asString(""));
     }
 }

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiClient;
 import io.tamada.command.ApiResult;
 import io.tamada.command.CommandGroup;
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /// Implements `tamada why`, which explains why a member is the leader, why the leader last changed,
 /// and why no member can be promoted.

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.LeaderHistory;
 import io.tamada.command.PatroniMember;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Composes the output of `tamada why`.
 ///
@@ -146,22 +146,22 @@ record WhyText(
         }
         JsonNode decision = answer.path("decision");
         text.append("  Its current decision is ")
-                .append(decision.path("rule").asText())
+                .append(decision.path("rule").asString(""))
                 .append(": ")
-                .append(decision.path("sentence").asText());
+                .append(decision.path("sentence").asString(""));
         if (decision.has("because")) {
-            text.append(" (").append(decision.path("because").asText()).append(')');
+            text.append(" (").append(decision.path("because").asString("")).append(')');
         }
         // For the leader, this time would differ confusingly from the beginning of its term.
         if (decision.has("since")
-                && !decision.path("rule").asText().equals(RuleId.LEADER_STEADY.code())) {
+                && !decision.path("rule").asString("").equals(RuleId.LEADER_STEADY.code())) {
             text.append("; it first made this decision at ")
-                    .append(TimeArgument.shortened(decision.path("since").asText()));
+                    .append(TimeArgument.shortened(decision.path("since").asString("")));
         }
         text.append('\n');
         if (answer.has("store_failure")) {
             text.append("  It cannot reach etcd: ")
-                    .append(answer.path("store_failure").asText())
+                    .append(answer.path("store_failure").asString(""))
                     .append('\n');
         }
     }
@@ -302,9 +302,9 @@ record WhyText(
                     + "; a member that does not respond cannot be elected";
         }
         if (answer.has("why_not")) {
-            String rule = answer.path("decision").path("rule").asText();
+            String rule = answer.path("decision").path("rule").asString("");
             return "not eligible: "
-                    + answer.path("why_not").asText()
+                    + answer.path("why_not").asString("")
                     + (TermCauses.declinesLock(rule) ? " [" + rule + "]" : "");
         }
         return "eligible";

@@ -243,11 +243,9 @@ final class ClusterChangeDetector {
 
         private String requester() {
             return log.events().reversed().stream()
-                    .filter(
-                            event ->
-                                    event.episode() == published.epoch()
-                                            && event.text()
-                                                    .matches("POST /(switchover|failover) .*"))
+                    .filter(event ->
+                            event.episode() == published.epoch()
+                                    && event.text().matches("POST /(switchover|failover) .*"))
                     .map(ClusterEvent::actor)
                     .findFirst()
                     .orElse("");

@@ -1,7 +1,6 @@
 package io.tamada.features.observability.events;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -9,6 +8,7 @@ import io.tamada.core.cluster.EventKind;
 import io.tamada.rest.api.ApiJson;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// An event of the cluster, as it is stored, served and delivered. An unknown text is empty.
 ///

@@ -170,12 +170,11 @@ final class EmailRequest {
         String messages =
                 Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                         .limit(MAX_CAUSES)
-                        .map(
-                                cause ->
-                                        Objects.requireNonNullElse(
-                                                        cause.getMessage(),
-                                                        cause.getClass().getSimpleName())
-                                                .strip())
+                        .map(cause ->
+                                Objects.requireNonNullElse(
+                                                cause.getMessage(),
+                                                cause.getClass().getSimpleName())
+                                        .strip())
                         .distinct()
                         .collect(Collectors.joining(": "));
         Secret password = destination.password();

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// Reads events and the event log from JSON. Both are written as the records that they are.
 ///
@@ -49,7 +49,7 @@ final class EventCodec {
         List<ClusterEvent> events = new ArrayList<>();
         long seq = seqBeforeFirst(stored);
         for (JsonNode event : stored) {
-            seq = Math.max(seq + 1, event.path("seq").asLong());
+            seq = Math.max(seq + 1, event.path("seq").asLong(0));
             events.add(readEvent(event, seq));
         }
         return List.copyOf(events);
@@ -57,7 +57,7 @@ final class EventCodec {
 
     private static long seqBeforeFirst(List<JsonNode> events) {
         for (int i = 0; i < events.size(); i++) {
-            long seq = events.get(i).path("seq").asLong();
+            long seq = events.get(i).path("seq").asLong(0);
             if (seq > 0) {
                 return Math.max(0, seq - i - 1);
             }
@@ -80,7 +80,7 @@ final class EventCodec {
                 text(json, "text", ""),
                 text(json, "rule", ""),
                 text(json, "reason", ""),
-                json.path("episode").asLong(),
+                json.path("episode").asLong(0),
                 text(json, "actor", ""),
                 numbers(json.path("phases")),
                 unknown);
@@ -90,37 +90,36 @@ final class EventCodec {
         Map<String, PublishedState.RecordedHealth> members = new TreeMap<>();
         json.path("members").forEachEntry((name, state) -> members.put(name, health(state)));
         return new PublishedState(
-                json.path("revision").asLong(),
+                json.path("revision").asLong(0),
                 text(json, "leader", ""),
-                json.path("epoch").asLong(),
-                json.path("timeline").asInt(),
-                json.path("leaderless").asBoolean(),
+                json.path("epoch").asLong(0),
+                json.path("timeline").asInt(0),
+                json.path("leaderless").asBoolean(false),
                 members,
-                json.path("synchronous").valueStream().map(JsonNode::asText).toList(),
-                json.path("config").asInt());
+                json.path("synchronous").valueStream().map(item -> item.asString("")).toList(),
+                json.path("config").asInt(0));
     }
 
     /// An unknown state counts as good, so that a problem of that member is reported again.
     private static PublishedState.RecordedHealth health(JsonNode state) {
         return Stream.of(PublishedState.RecordedHealth.values())
-                .filter(health -> health.name().equals(state.asText()))
+                .filter(health -> health.name().equals(state.asString("")))
                 .findFirst()
                 .orElse(PublishedState.RecordedHealth.GOOD);
     }
 
     private static String text(JsonNode json, String field, String fallback) {
-        String text = json.path(field).asText("");
+        String text = json.path(field).asString("");
         return text.isEmpty() ? fallback : text;
     }
 
     private static Map<String, Long> numbers(JsonNode json) {
         Map<String, Long> numbers = new LinkedHashMap<>();
-        json.forEachEntry(
-                (name, value) -> {
-                    if (value.isNumber()) {
-                        numbers.put(name, value.asLong());
-                    }
-                });
+        json.forEachEntry((name, value) -> {
+            if (value.isNumber()) {
+                numbers.put(name, value.asLong(0));
+            }
+        });
         return numbers;
     }
 }

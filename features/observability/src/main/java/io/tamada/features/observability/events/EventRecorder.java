@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -25,6 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// Keeps this member's copy of the [EventLog] up to date, adds new events to the log in etcd, and
 /// passes the stored events to their destinations. Only [#synchronize] waits for etcd.

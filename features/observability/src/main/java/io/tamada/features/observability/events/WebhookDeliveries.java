@@ -31,13 +31,11 @@ final class WebhookDeliveries {
 
     /// Starts sending the stored events to these destinations, and stops sending to all others.
     void offer(List<EventDestination> destinations, EventLog stored) {
-        senders.forEach(
-                (name, sender) -> {
-                    if (destinations.stream()
-                            .noneMatch(destination -> destination.name().equals(name))) {
-                        sender.release();
-                    }
-                });
+        senders.forEach((name, sender) -> {
+            if (destinations.stream().noneMatch(destination -> destination.name().equals(name))) {
+                sender.release();
+            }
+        });
         for (EventDestination destination : destinations) {
             senders.computeIfAbsent(
                             destination.name(),
@@ -50,21 +48,19 @@ final class WebhookDeliveries {
 
     /// The findings are public, so they omit the error, which may name hosts and mailboxes.
     void check(Diagnosis diagnosis) {
-        senders.forEach(
-                (name, sender) -> {
-                    int failures = sender.consecutiveFailures();
-                    String label = EventDestination.label(name);
-                    if (failures > 0) {
-                        diagnosis.warn(
-                                label,
-                                (failures == 1
-                                        ? "the last attempt to deliver an event has failed"
-                                        : "the last %d attempts to deliver an event have failed"
-                                                .formatted(failures)),
-                                "search this member's log for \"%s:\" to find the reason"
-                                        .formatted(label));
-                    }
-                });
+        senders.forEach((name, sender) -> {
+            int failures = sender.consecutiveFailures();
+            String label = EventDestination.label(name);
+            if (failures > 0) {
+                diagnosis.warn(
+                        label,
+                        (failures == 1
+                                ? "the last attempt to deliver an event has failed"
+                                : "the last %d attempts to deliver an event have failed"
+                                        .formatted(failures)),
+                        "search this member's log for \"%s:\" to find the reason".formatted(label));
+            }
+        });
     }
 
     /// Returns the log with the cursors moved past the completed events.

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.events;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.http.WebClient;
 import io.tamada.platform.http.WebRequest;
 import io.tamada.platform.http.WebResponse;
@@ -22,6 +21,7 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Sends one event to one receiver, in the format of CloudEvents 1.0 or of Slack. The signature
 /// follows the Standard Webhooks specification.

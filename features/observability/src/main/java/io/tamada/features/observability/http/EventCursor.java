@@ -46,11 +46,10 @@ final class EventCursor {
         }
         List<ClusterEvent> news =
                 stored.stream()
-                        .filter(
-                                event ->
-                                        before == null
-                                                ? beyondEnd || event.seq() > after
-                                                : !before.contains(event))
+                        .filter(event ->
+                                before == null
+                                        ? beyondEnd || event.seq() > after
+                                        : !before.contains(event))
                         .toList();
         if (before == null || !news.isEmpty()) {
             seen = Set.copyOf(stored);

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.journal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
@@ -18,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Records the problems that a snapshot does not show, because finding them requires a check of
 /// processes or a request to another member. [Symptoms] finds the others.
@@ -179,10 +179,9 @@ public final class Incidents {
         }
         List<String> urls =
                 snapshot.view().members().stream()
-                        .filter(
-                                member ->
-                                        snapshot.self() == null
-                                                || !member.name().equals(snapshot.self().name()))
+                        .filter(member ->
+                                snapshot.self() == null
+                                        || !member.name().equals(snapshot.self().name()))
                         .map(member -> member.apiUrl().replaceFirst("/patroni$", "/why"))
                         .toList();
         boolean shared = false;
@@ -194,7 +193,7 @@ public final class Incidents {
                             : null;
             if (why != null && !why.has("store_failure")) {
                 isOutageExplained = true;
-                note(IncidentCause.CUT_OFF, why.path("member").asText() + " can reach etcd");
+                note(IncidentCause.CUT_OFF, why.path("member").asString("") + " can reach etcd");
                 return;
             }
             shared |= why != null;

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.journal;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.platform.os.FileFailure;
 import io.tamada.rest.api.ApiJson;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /// The journal of this node. The newest entries are kept in memory for the REST API, and all
 /// entries are queued for a file of bounded size. Only [#open] and [#flush] wait for the disk. If
@@ -57,7 +57,7 @@ public final class Journal {
                 JsonNode json = ApiJson.parse(line);
                 if (json.isObject()) {
                     show(line);
-                    number.accumulateAndGet(json.path("seq").asLong(), Math::max);
+                    number.accumulateAndGet(json.path("seq").asLong(0), Math::max);
                 }
             }
         } catch (NoSuchFileException _) {
@@ -70,7 +70,7 @@ public final class Journal {
     /// Whether the previous run of the agent did not record its exit. Call it before [#add].
     public boolean isBrokenOff() {
         return latest(1).stream()
-                .anyMatch(line -> !ApiJson.parse(line).path("what").asText().equals("ended"));
+                .anyMatch(line -> !ApiJson.parse(line).path("what").asString("").equals("ended"));
     }
 
     /// Adds the entry for the agent's exit. Later entries are ignored, because [#isBrokenOff]

@@ -1,12 +1,12 @@
 package io.tamada.features.observability.journal;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import tools.jackson.databind.node.ObjectNode;
 
 /// An entry of the journal that has no sequence number yet.
 ///
@@ -56,14 +56,13 @@ public record JournalEntry(Instant at, EntryKind kind, Map<String, Object> field
         json.put("seq", number);
         json.put("time", IsoTimestamp.utc(at));
         json.put("kind", kind.label());
-        fields.forEach(
-                (name, value) -> {
-                    switch (value) {
-                        case Integer whole -> json.put(name, whole);
-                        case Long whole -> json.put(name, whole);
-                        default -> json.put(name, clean(value.toString()));
-                    }
-                });
+        fields.forEach((name, value) -> {
+            switch (value) {
+                case Integer whole -> json.put(name, whole);
+                case Long whole -> json.put(name, whole);
+                default -> json.put(name, clean(value.toString()));
+            }
+        });
         return json.toString();
     }
 

@@ -68,12 +68,11 @@ public final class SnapshotEvents {
 
     private void causes(Snapshot snapshot, Instant at, List<JournalEntry> events) {
         var found = Symptoms.of(Objects.requireNonNullElse(previous, snapshot), snapshot);
-        found.forEach(
-                (cause, detail) -> {
-                    if (!symptoms.contains(cause)) {
-                        events.add(cause.event(detail, at));
-                    }
-                });
+        found.forEach((cause, detail) -> {
+            if (!symptoms.contains(cause)) {
+                events.add(cause.event(detail, at));
+            }
+        });
         symptoms = found.keySet();
     }
 

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.LeaderKey;
 import io.tamada.core.cluster.LeaderTerm;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Collects the data for the [ClusterOverview]. It queries etcd and the other members only while
 /// somebody requests the overview, and never makes a request wait for them.
@@ -98,10 +98,9 @@ public final class AgentMonitoring {
                 assessment.members(cluster.path("members"), log.told().members().keySet());
         Map<String, String> nodeNames = new HashMap<>();
         cluster.at("/membership/nodes")
-                .forEach(
-                        node ->
-                                nodeNames.put(
-                                        node.path("id").asText(), node.path("name").asText()));
+                .forEach(node ->
+                        nodeNames.put(
+                                node.path("id").asString(""), node.path("name").asString("")));
         HealthSummary etcd = assessment.etcdHealth(nodeNames);
         HealthSummary health = assessment.clusterHealth(members, etcd);
         return new ClusterOverview(

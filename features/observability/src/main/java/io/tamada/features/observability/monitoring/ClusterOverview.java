@@ -2,7 +2,6 @@ package io.tamada.features.observability.monitoring;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.openapi.annotation.OpenAPIExtraSchema;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.tamada.rest.document.ClusterDocument;
@@ -11,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The response of `GET /ui/overview`: the document `/cluster`, extended by what the dashboard and
 /// `tamada cluster watch` show.

@@ -35,16 +35,14 @@ record EtcdHealth(int voters, List<String> unreachable) {
                         : List.of();
         List<String> down =
                 voters.stream()
-                        .filter(
-                                voter ->
-                                        voter.clientUrls().stream()
-                                                .map(status)
-                                                .noneMatch(EtcdResult.Done.class::isInstance))
-                        .map(
-                                voter ->
-                                        voter.name().isEmpty()
-                                                ? Long.toHexString(voter.id())
-                                                : voter.name())
+                        .filter(voter ->
+                                voter.clientUrls().stream()
+                                        .map(status)
+                                        .noneMatch(EtcdResult.Done.class::isInstance))
+                        .map(voter ->
+                                voter.name().isEmpty()
+                                        ? Long.toHexString(voter.id())
+                                        : voter.name())
                         .toList();
         return down.size() < voters.size()
                 ? new EtcdHealth(voters.size(), down)

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.port.TimeSource;
 import io.tamada.features.observability.monitoring.ClusterOverview.PoolerOverview;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import tools.jackson.databind.JsonNode;
 
 /// Polls the health checks of all members' poolers for the dashboard. A member may run another
 /// release, so any field of its response may be missing.
@@ -44,16 +44,16 @@ final class LivePoolers {
                 answer instanceof WebRequests.WebResult.Responded(_, String body)
                         ? ApiJson.parse(body)
                         : null;
-        if (status == null || !STATES.contains(status.path("state").asText())) {
+        if (status == null || !STATES.contains(status.path("state").asString(""))) {
             return new PoolerOverview(member, access, "unknown", null, null, null, null);
         }
         long waiting = sum(status, "pools_client_waiting");
         return new PoolerOverview(
                 member,
                 access,
-                status.path("state").asText(),
-                status.path("target").asText(""),
-                status.path("trouble").asText(""),
+                status.path("state").asString(""),
+                status.path("target").asString(""),
+                status.path("trouble").asString(""),
                 sum(status, "pools_client_active") + waiting,
                 waiting);
     }
@@ -61,7 +61,7 @@ final class LivePoolers {
     private static long sum(JsonNode status, String statistic) {
         return status.path("databases")
                 .valueStream()
-                .mapToLong(database -> database.path(statistic).asLong())
+                .mapToLong(database -> database.path(statistic).asLong(0))
                 .sum();
     }
 }

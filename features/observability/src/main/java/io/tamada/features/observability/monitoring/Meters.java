@@ -68,10 +68,8 @@ public final class Meters {
                 snapshot ->
                         (double)
                                 view(snapshot).members().stream()
-                                        .filter(
-                                                member ->
-                                                        MemberHealth.couldTakeOver(
-                                                                view(snapshot), member))
+                                        .filter(member ->
+                                                MemberHealth.couldTakeOver(view(snapshot), member))
                                         .count());
         gauge(
                 "tamada.sync.members",

@@ -1,7 +1,5 @@
 package io.tamada.features.observability.monitoring;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.MemberHealth;
 import io.tamada.core.decision.TermCauses;
@@ -25,6 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Assesses the health of each member, of etcd and of the whole cluster. The roles come from one
 /// revision of etcd, so there are never two leaders. The members' own responses only add their
@@ -72,27 +72,22 @@ final class Overview {
                 view.leader() != null
                         && live.get(view.leader().name().value())
                                 instanceof WebRequests.WebResult.Responded(_, String body)
-                        && TermCauses.isShutdown(ownPart(body).at("/rule/code").asText());
+                        && TermCauses.isShutdown(ownPart(body).at("/rule/code").asString(""));
         return evidence.withLeaderShutsDown(shutsDown)
                 .withUnreachable(
                         live.keySet().stream()
-                                .filter(
-                                        name ->
-                                                live.get(name)
-                                                        instanceof WebRequests.WebResult.NoResponse)
+                                .filter(name ->
+                                        live.get(name) instanceof WebRequests.WebResult.NoResponse)
                                 .collect(Collectors.toSet()));
     }
 
     /// Returns the members whose answers to `/patroni` show that they leave the leader lock free.
     static Set<String> declining(Map<String, WebRequests.WebResult> live) {
         return live.keySet().stream()
-                .filter(
-                        name ->
-                                live.get(name)
-                                                instanceof
-                                                WebRequests.WebResult.Responded(_, String body)
-                                        && TermCauses.declinesLock(
-                                                ownPart(body).at("/rule/code").asText()))
+                .filter(name ->
+                        live.get(name) instanceof WebRequests.WebResult.Responded(_, String body)
+                                && TermCauses.declinesLock(
+                                        ownPart(body).at("/rule/code").asString("")))
                 .collect(Collectors.toSet());
     }
 
@@ -112,7 +107,7 @@ final class Overview {
     List<MemberOverview> members(JsonNode listed, Set<String> known) {
         Map<String, JsonNode> rows = new TreeMap<>();
         known.forEach(name -> rows.put(name, MissingNode.getInstance()));
-        listed.forEach(row -> rows.put(row.path("name").asText(), row));
+        listed.forEach(row -> rows.put(row.path("name").asString(""), row));
         return rows.entrySet().stream().map(row -> describe(row.getKey(), row.getValue())).toList();
     }
 
@@ -120,7 +115,7 @@ final class Overview {
         Member member = view.member(name);
         String waiting = member == null ? null : whyWaiting(member);
         String problem = waiting == null ? MemberHealth.problem(view, member) : null;
-        String state = row.path("state").asText("gone");
+        String state = row.path("state").asString("gone");
         WebRequests.WebResult answer = member == null ? null : live.get(name);
         if (answer instanceof WebRequests.WebResult.NoResponse(String reason)) {
             problem = "its agent is not responding (" + reason + ")";
@@ -135,11 +130,11 @@ final class Overview {
         String whyNot = standby == null || problem != null ? null : detector.whyIneligible(standby);
         return new MemberOverview(
                 name,
-                row.path("role").asText("absent"),
+                row.path("role").asString("absent"),
                 state,
-                own == null ? null : own.at("/guard/state").asText(),
-                own == null ? null : own.at("/watchdog/state").asText(),
-                own == null ? null : own.at("/rule/sentence").asText(),
+                own == null ? null : own.at("/guard/state").asString(""),
+                own == null ? null : own.at("/watchdog/state").asString(""),
+                own == null ? null : own.at("/rule/sentence").asString(""),
                 standby != null && problem == null && whyNot == null,
                 problem,
                 problem == null ? waiting : null,

@@ -51,12 +51,11 @@ final class Trend {
     /// Returns the samples in the form of [ClusterOverview#trend].
     synchronized List<List<Long>> samples(Monotonic now) {
         return points.stream()
-                .map(
-                        point ->
-                                List.of(
-                                        point.at().until(now).toSeconds(),
-                                        point.bytesPerSecond(),
-                                        point.lagBytes()))
+                .map(point ->
+                        List.of(
+                                point.at().until(now).toSeconds(),
+                                point.bytesPerSecond(),
+                                point.lagBytes()))
                 .toList();
     }
 }

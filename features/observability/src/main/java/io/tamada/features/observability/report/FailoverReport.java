@@ -39,14 +39,13 @@ final class FailoverReport {
         if (!failover.phases().isEmpty()) {
             text.append("\n## How long it took\n\n| phase | ms | what happens |\n|---|--:|---|\n");
             failover.phases()
-                    .forEach(
-                            (phase, millis) ->
-                                    text.append(
-                                            "| %s | %d | %s |\n"
-                                                    .formatted(
-                                                            phase,
-                                                            millis,
-                                                            PHASES.getOrDefault(phase, ""))));
+                    .forEach((phase, millis) ->
+                            text.append(
+                                    "| %s | %d | %s |\n"
+                                            .formatted(
+                                                    phase,
+                                                    millis,
+                                                    PHASES.getOrDefault(phase, ""))));
             text.append(
                     "| total | %d | |\n"
                             .formatted(
@@ -69,25 +68,23 @@ final class FailoverReport {
         text.append("\n## Current state\n\n");
         log.told()
                 .members()
-                .forEach(
-                        (name, health) ->
-                                text.append(
-                                        "- %s: %s%s\n"
-                                                .formatted(
-                                                        escaped(name),
-                                                        health.name().toLowerCase(Locale.ROOT),
-                                                        name.equals(log.told().leader())
-                                                                        && !log.told().leaderless()
-                                                                ? ", leader"
-                                                                : "")));
+                .forEach((name, health) ->
+                        text.append(
+                                "- %s: %s%s\n"
+                                        .formatted(
+                                                escaped(name),
+                                                health.name().toLowerCase(Locale.ROOT),
+                                                name.equals(log.told().leader())
+                                                                && !log.told().leaderless()
+                                                        ? ", leader"
+                                                        : "")));
         return text.toString();
     }
 
     private static void list(StringBuilder text, String heading, List<ClusterEvent> events) {
         text.append("\n## ").append(heading).append("\n\n");
-        events.forEach(
-                event ->
-                        text.append("- %s %s\n".formatted(event.time(), escaped(event.message()))));
+        events.forEach(event ->
+                text.append("- %s %s\n".formatted(event.time(), escaped(event.message()))));
     }
 
     private static String escaped(String text) {

@@ -1,23 +1,24 @@
 package io.tamada.features.observability.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.config.YamlDocument;
 import io.tamada.dcs.codec.ExportFilter;
 import io.tamada.dcs.codec.Secrets;
+import io.tamada.platform.json.Json;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
 
 /// Removes secrets from the files of one report. It remembers the values that it has omitted from
 /// the configuration, and masks them wherever a log or a journal repeats them.
 final class Redaction {
 
     private static final ObjectMapper JSON =
-            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            Json.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
     /// Masking a shorter text would hit ordinary words and numbers.
     private static final int MIN_MASKED = 6;
@@ -62,7 +63,7 @@ final class Redaction {
         try {
             return ExportFilter.document(JSON.readTree(content), this::withoutRemembered)
                     .toPrettyString();
-        } catch (JsonProcessingException notJson) {
+        } catch (JacksonException notJson) {
             return withoutRemembered(ExportFilter.text(content));
         }
     }

@@ -1,6 +1,5 @@
 package io.tamada.features.observability.report;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.DcsCommand;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -40,6 +39,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Collects the information that is needed to analyze a problem elsewhere. If a part cannot be
 /// read, its file contains the error instead, because a report is needed most when something is

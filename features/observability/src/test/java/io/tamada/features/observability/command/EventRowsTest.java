@@ -11,7 +11,8 @@ class EventRowsTest {
     private static final String LATE =
             """
             {"seq":9,"time":"2026-03-01T12:00:09.000Z","kind":"decision","rule":"L710",\
-            "sentence":"leading","because":"a reason","timeline":3,"leader":"a"}""";
+            "sentence":"leading","because":"a reason","timeline":3,"leader":"a"}\
+            """;
 
     @Test
     void eventsOfSeveralMembersStandInTheOrderOfTheirTimes() {
@@ -24,7 +25,8 @@ class EventRowsTest {
                                 [{"seq":1,"time":"2026-03-01T12:00:05.000Z","kind":"leader",\
                                 "before":"b"},
                                 {"seq":2,"time":"2026-03-01T12:00:10.000Z","kind":"operation",\
-                                "operation":"promote","result":"failed","reason":"no"}]"""))
+                                "operation":"promote","result":"failed","reason":"no"}]\
+                                """))
                 .isTrue();
         assertThat(rows.add("c", "<html>")).isFalse();
         assertThat(rows.add("c", "{}")).isFalse();

@@ -2,8 +2,6 @@ package io.tamada.features.observability.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.tamada.command.ClusterViews;
 import io.tamada.command.PatroniMember;
 import io.tamada.core.cluster.ClusterView;
@@ -17,12 +15,14 @@ import io.tamada.core.member.MemberTags;
 import io.tamada.core.wal.Lsn;
 import io.tamada.core.wal.Timeline;
 import io.tamada.core.wal.TimelineHistory;
+import io.tamada.platform.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class WhyTextTest {
 
@@ -32,7 +32,7 @@ class WhyTextTest {
             new LeaderTerm.Transition("T1", "E710", "won the election", "a is gone");
 
     private static JsonNode json(String text) throws Exception {
-        return new ObjectMapper().readTree(text);
+        return Json.MAPPER.readTree(text);
     }
 
     private static LeaderTerm term(String leader, long epoch) {
@@ -51,12 +51,14 @@ class WhyTextTest {
                                         json(
                                                 """
                                                 {"decision": {"rule": "L610",
-                                                "sentence": "leading", "since": "T2"}}"""),
+                                                "sentence": "leading", "since": "T2"}}\
+                                                """),
                                         "c",
                                         json(
                                                 """
                                                 {"why_not": "tag nofailover",
-                                                "decision": {"rule": "F810"}}""")),
+                                                "decision": {"rule": "F810"}}\
+                                                """)),
                                 Map.of())
                         .of(null, "");
 

@@ -120,13 +120,12 @@ class EmailDeliveryTest {
                         .insertReceivedHeaders(false)
                         .messageHandlerFactory(_ -> new Mailbox())
                         .authenticationHandlerFactory(
-                                new EasyAuthenticationHandlerFactory(
-                                        (user, password, _) -> {
-                                            logins.add(user);
-                                            if (!password.equals("hush")) {
-                                                throw new LoginFailedException();
-                                            }
-                                        }));
+                                new EasyAuthenticationHandlerFactory((user, password, _) -> {
+                                    logins.add(user);
+                                    if (!password.equals("hush")) {
+                                        throw new LoginFailedException();
+                                    }
+                                }));
         SMTPServer server =
                 switch (encryption) {
                     case "starttls" ->
@@ -147,13 +146,13 @@ class EmailDeliveryTest {
                 Map.of(
                         "PATRONI_CONFIGURATION",
                         """
-                scope: shop
-                name: a
-                restapi: {listen: '127.0.0.1:8008'}
-                etcd3: {host: 127.0.0.1}
-                postgresql: {listen: 127.0.0.1, data_dir: d, authentication: {replication: {username: r}}}
-                tamada: {email: {ops: {%s}}}
-                """
+                        scope: shop
+                        name: a
+                        restapi: {listen: '127.0.0.1:8008'}
+                        etcd3: {host: 127.0.0.1}
+                        postgresql: {listen: 127.0.0.1, data_dir: d, authentication: {replication: {username: r}}}
+                        tamada: {email: {ops: {%s}}}
+                        """
                                 .formatted(entry)));
     }
 
@@ -258,12 +257,12 @@ class EmailDeliveryTest {
             delimiter = '|',
             textBlock =
                     """
-            dba@example.org, gone@example.org | 250 | DELIVERED   | 1
-            dba@example.org, busy@example.org | 250 | UNAVAILABLE | 0
-            gone@example.org                  | 250 | UNAVAILABLE | 0
-            dba@example.org                   | 451 | UNAVAILABLE | 0
-            dba@example.org                   | 554 | REJECTED    | 0
-            """)
+                    dba@example.org, gone@example.org | 250 | DELIVERED   | 1
+                    dba@example.org, busy@example.org | 250 | UNAVAILABLE | 0
+                    gone@example.org                  | 250 | UNAVAILABLE | 0
+                    dba@example.org                   | 451 | UNAVAILABLE | 0
+                    dba@example.org                   | 554 | REJECTED    | 0
+                    """)
     void theReplyDeterminesWhetherAnEventIsRetried(
             String recipients, int reply, String status, int messages) throws Exception {
         replyToData = reply;
@@ -323,12 +322,12 @@ class EmailDeliveryTest {
             delimiter = '|',
             textBlock =
                     """
-            host: 'h:587', from: a@h, to: b@h         | ops.host
-            host: h, to: b@h                          | ops.from
-            host: h, from: "a@h\\nBcc: c@h", to: b@h  | ops.from
-            host: h, from: a@h                        | ops.to
-            host: h, from: a@h, to: [b@h, 'B <b@h>']  | ops.to
-            """)
+                    host: 'h:587', from: a@h, to: b@h         | ops.host
+                    host: h, to: b@h                          | ops.from
+                    host: h, from: "a@h\\nBcc: c@h", to: b@h  | ops.from
+                    host: h, from: a@h                        | ops.to
+                    host: h, from: a@h, to: [b@h, 'B <b@h>']  | ops.to
+                    """)
     void anInvalidEntryIsReportedWithoutItsPassword(String entry, String key) {
         assertThat(((SettingsResult.Refused) read(entry + ", " + LOGIN)).errors())
                 .singleElement()

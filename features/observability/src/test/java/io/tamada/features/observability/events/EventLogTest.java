@@ -2,8 +2,6 @@ package io.tamada.features.observability.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.rest.api.ApiJson;
 import java.time.Instant;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class EventLogTest {
 
@@ -25,7 +25,8 @@ class EventLogTest {
             "phases":{"race":3,"promote":80,"open":1}},\
             {"seq":8,"id":"y","time":"T2","kind":"command","severity":"info","member":"a",\
             "text":"second","rule":"","reason":"","episode":4,"actor":"me","phases":{}}],\
-            "counts":{"failover":1,"command":7},"delivered":{"pager":7}}""";
+            "counts":{"failover":1,"command":7},"delivered":{"pager":7}}\
+            """;
 
     @Test
     void theReleasedFormatIsReadAndWrittenUnchanged() {

@@ -2,7 +2,6 @@ package io.tamada.features.observability.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ReferencePages;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// Generates `docs/reference/events.md`. The kinds, fields and phases come from the code, and each
 /// of them needs a description here. To update the page, run:
@@ -21,37 +21,37 @@ class EventsPageTest {
 
     private static String page() {
         return """
-            # Events
+        # Events
 
-            This page lists the kinds of cluster events and the fields of an event. [Events and webhooks](../how-to/monitoring.md#send-events-by-webhook-or-email)
-            explains how to read the events and how to send them to another system.
+        This page lists the kinds of cluster events and the fields of an event. [Events and webhooks](../how-to/monitoring.md#send-events-by-webhook-or-email)
+        explains how to read the events and how to send them to another system.
 
-            This page is generated from the code by `EventsPageTest`. Do not edit it by hand.
+        This page is generated from the code by `EventsPageTest`. Do not edit it by hand.
 
-            ## Event kinds
+        ## Event kinds
 
-            Most problems are reported only after they have lasted for some time, because every switchover causes them briefly.
+        Most problems are reported only after they have lasted for some time, because every switchover causes them briefly.
 
-            | kind | severity | meaning |
-            |---|---|---|
-            %s
-            ## Fields of an event
+        | kind | severity | meaning |
+        |---|---|---|
+        %s
+        ## Fields of an event
 
-            An event is a JSON object. All fields are always present. A string is empty if its value is unknown or does not apply.
-            A later release may add fields and kinds, so a client should ignore those that it does not know.
+        An event is a JSON object. All fields are always present. A string is empty if its value is unknown or does not apply.
+        A later release may add fields and kinds, so a client should ignore those that it does not know.
 
-            | field | type | meaning |
-            |---|---|---|
-            %s
-            ## Phases of a failover or switchover
+        | field | type | meaning |
+        |---|---|---|
+        %s
+        ## Phases of a failover or switchover
 
-            The new leader measures these phases with its own clock. `phases` is empty if another member records the event, for
-            example because the new leader runs Patroni.
+        The new leader measures these phases with its own clock. `phases` is empty if another member records the event, for
+        example because the new leader runs Patroni.
 
-            | phase | meaning |
-            |---|---|
-            %s\
-            """
+        | phase | meaning |
+        |---|---|
+        %s\
+        """
                 .formatted(kindRows(), fieldRows(), phaseRows());
     }
 
@@ -76,11 +76,10 @@ class EventsPageTest {
     private static String fieldRows() {
         StringBuilder rows = new StringBuilder();
         JsonNode event = ApiJson.parse(ClusterEvent.of(EventKind.FAILOVER, "", "").json());
-        event.forEachEntry(
-                (name, value) -> {
-                    String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
-                    rows.append("| `%s` | %s | %s |\n".formatted(name, type, ofField(name)));
-                });
+        event.forEachEntry((name, value) -> {
+            String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
+            rows.append("| `%s` | %s | %s |\n".formatted(name, type, ofField(name)));
+        });
         return rows.toString();
     }
 

@@ -19,10 +19,9 @@ final class FakeEventSource implements EventSource, RunningFeatures {
         events =
                 ClusterEvent.listOf(
                         IntStream.range(0, texts.length)
-                                .mapToObj(
-                                        i ->
-                                                "{\"seq\": %d, \"text\": \"%s\"}"
-                                                        .formatted(i + 1, texts[i]))
+                                .mapToObj(i ->
+                                        "{\"seq\": %d, \"text\": \"%s\"}"
+                                                .formatted(i + 1, texts[i]))
                                 .toList()
                                 .toString());
     }

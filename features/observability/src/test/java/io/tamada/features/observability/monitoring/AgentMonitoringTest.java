@@ -3,7 +3,6 @@ package io.tamada.features.observability.monitoring;
 import static io.tamada.features.api.AgentFixtures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterPoolingSettings;
 import io.tamada.core.cluster.LeaderTerm;
@@ -23,13 +22,15 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 class AgentMonitoringTest {
 
     private static final JsonNode CLUSTER =
             ApiJson.parse(
                     """
-                    {"scope": "shop", "members": [{"name": "a", "port": 5432}, {"name": "b"}, {"name": "c"}]}""");
+                    {"scope": "shop", "members": [{"name": "a", "port": 5432}, {"name": "b"}, {"name": "c"}]}\
+                    """);
 
     private final List<LeaderTerm> terms = new ArrayList<>();
     private final FakeMemberApi api =
@@ -84,13 +85,13 @@ class AgentMonitoringTest {
 
         JsonNode overview = overview(snapshot);
 
-        assertThat(overview.path("scope").asText()).isEqualTo("shop");
-        assertThat(overview.at("/members/0/port").asInt()).isEqualTo(5432);
-        assertThat(overview.path("leader").asText()).isEqualTo("a");
-        assertThat(overview.path("since").asText()).isEqualTo("current");
-        assertThat(overview.path("age_ms").asLong()).isEqualTo(2000);
+        assertThat(overview.path("scope").asString("")).isEqualTo("shop");
+        assertThat(overview.at("/members/0/port").asInt(0)).isEqualTo(5432);
+        assertThat(overview.path("leader").asString("")).isEqualTo("a");
+        assertThat(overview.path("since").asString("")).isEqualTo("current");
+        assertThat(overview.path("age_ms").asLong(0)).isEqualTo(2000);
         assertThat(overview.path("etcd")).hasToString("[\"127.0.0.1:1\"]");
-        assertThat(overview.at("/proxies/0/age_ms").asLong()).isEqualTo(2000);
+        assertThat(overview.at("/proxies/0/age_ms").asLong(0)).isEqualTo(2000);
         scene.expireLeader();
         assertThat(overview().has("since")).isFalse();
     }
@@ -101,11 +102,10 @@ class AgentMonitoringTest {
 
         JsonNode absent = overview().at("/members/3");
 
-        assertThat(absent.fieldNames())
-                .toIterable()
+        assertThat(absent.propertyNames())
                 .containsExactly("name", "role", "state", "candidate", "trouble");
         assertThat(absent.toString()).contains("\"role\":\"absent\",\"state\":\"gone\"");
-        assertThat(overview().path("sentence").asText()).contains("Unhealthy: d.");
+        assertThat(overview().path("sentence").asString("")).contains("Unhealthy: d.");
     }
 
     @Test
@@ -130,9 +130,9 @@ class AgentMonitoringTest {
                     () -> {
                         // A poll that has timed out is repeated only when the clock has advanced.
                         scene.pass(1);
-                        return overview().at("/members/0/guard").asText().equals("armed");
+                        return overview().at("/members/0/guard").asString("").equals("armed");
                     });
-            assertThat(overview().at("/members/2/state").asText()).isEqualTo("no answer");
+            assertThat(overview().at("/members/2/state").asString("")).isEqualTo("no answer");
         }
     }
 
@@ -147,7 +147,10 @@ class AgentMonitoringTest {
                 "a serving pooler",
                 () -> {
                     scene.pass(1);
-                    return overview().path("poolers").findValuesAsText("state").contains("serving");
+                    return overview()
+                            .path("poolers")
+                            .findValuesAsString("state")
+                            .contains("serving");
                 });
     }
 

@@ -34,10 +34,9 @@ class BackgroundPollTest {
     @Test
     void pollingContinuesAfterAQueryHasThrown() {
         assertThat(
-                        poll.latest(
-                                () -> {
-                                    throw new IllegalStateException();
-                                }))
+                        poll.latest(() -> {
+                            throw new IllegalStateException();
+                        }))
                 .isNull();
         assertThatThrownBy(started.remove()::run).isInstanceOf(IllegalStateException.class);
         clock.pass(1);

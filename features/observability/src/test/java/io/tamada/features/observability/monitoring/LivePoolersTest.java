@@ -2,7 +2,6 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterScene;
@@ -14,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /// [LivePoolers] and [LiveMembers] against a member's API.
 class LivePoolersTest {
@@ -22,7 +22,8 @@ class LivePoolersTest {
     private static final byte[] SERVING =
             """
             {"state": "serving", "target": "a", "later": 1,
-             "databases": {"app": {"pools_client_active": 2, "pools_client_waiting": 1}}}"""
+             "databases": {"app": {"pools_client_active": 2, "pools_client_waiting": 1}}}\
+            """
                     .getBytes(StandardCharsets.UTF_8);
 
     @Test
@@ -57,8 +58,8 @@ class LivePoolersTest {
             api.stop(0);
         }
 
-        assertThat(rows.findValuesAsText("member")).containsExactly("b", "b");
-        assertThat(rows.findValuesAsText("state")).containsExactly("serving", "unknown");
-        assertThat(rows.findValuesAsText("clients")).containsExactly("3");
+        assertThat(rows.findValuesAsString("member")).containsExactly("b", "b");
+        assertThat(rows.findValuesAsString("state")).containsExactly("serving", "unknown");
+        assertThat(rows.findValuesAsString("clients")).containsExactly("3");
     }
 }

@@ -2,9 +2,6 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.FailoverRequest;
@@ -29,6 +26,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What the dashboard says at each step of a change of leader.
 class OverviewTest {
@@ -74,8 +74,8 @@ class OverviewTest {
 
     private void expect(String health, String message, String... troubled) {
         JsonNode overview = overview();
-        assertThat(overview.path("sentence").asText()).isEqualTo(message);
-        assertThat(overview.path("health").asText()).isEqualTo(health);
+        assertThat(overview.path("sentence").asString("")).isEqualTo(message);
+        assertThat(overview.path("health").asString("")).isEqualTo(health);
         assertThat(namesWith("trouble")).containsExactly(troubled);
     }
 
@@ -83,8 +83,8 @@ class OverviewTest {
         return overview()
                 .path("members")
                 .valueStream()
-                .filter(row -> row.path(field).isTextual() || row.path(field).asBoolean())
-                .map(row -> row.path("name").asText())
+                .filter(row -> row.path(field).isString() || row.path(field).asBoolean(false))
+                .map(row -> row.path("name").asString(""))
                 .toList();
     }
 
@@ -159,7 +159,7 @@ class OverviewTest {
                 "a");
 
         leaseRemains(18);
-        assertThat(overview().at("/leader_change/phase").asText()).isEqualTo("lease_expiry");
+        assertThat(overview().at("/leader_change/phase").asString("")).isEqualTo("lease_expiry");
     }
 
     @Test
@@ -198,14 +198,14 @@ class OverviewTest {
         scene.disconnect("a");
         assertThat(overview().path("leader_change").isNull()).isTrue();
         scene.disconnect("b");
-        assertThat(overview().path("sentence").asText()).contains("may have failed");
+        assertThat(overview().path("sentence").asString("")).contains("may have failed");
     }
 
     @Test
     void onlyAResponseAfterTheStandbysDisconnectedShowsThatTheLeaderIsAlive() {
         responseAge = Duration.ofMillis(300);
         scene.disconnect("b", "c");
-        assertThat(overview().path("sentence").asText()).contains("may have failed");
+        assertThat(overview().path("sentence").asString("")).contains("may have failed");
         assertThat(namesWith("candidate")).containsExactly("b", "c");
 
         scene.pass(1);
@@ -219,9 +219,9 @@ class OverviewTest {
     @Test
     void aLeaderThatDiesDuringASwitchoverMakesItAFailover() {
         scene.view = scene.view.withFailover(new FailoverRequest("a", "c", null, null, 11));
-        assertThat(overview().at("/leader_change/kind").asText()).isEqualTo("switchover");
+        assertThat(overview().at("/leader_change/kind").asString("")).isEqualTo("switchover");
         scene.expireLeader();
-        assertThat(overview().at("/leader_change/kind").asText()).isEqualTo("failover");
+        assertThat(overview().at("/leader_change/kind").asString("")).isEqualTo("failover");
     }
 
     @Test
@@ -295,11 +295,11 @@ class OverviewTest {
         expect(
                 "warning",
                 "a is the leader. Failover candidates: b, c. Reachable voting etcd members: 2 of 3. Unreachable: c. etcd cannot tolerate another failure.");
-        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("warning");
+        assertThat(overview().at("/etcd_state/health").asString("")).isEqualTo("warning");
         etcd = null;
-        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("info");
+        assertThat(overview().at("/etcd_state/health").asString("")).isEqualTo("info");
         scene.storeFailure = "timeout";
-        assertThat(overview().at("/etcd_state/health").asText()).isEqualTo("critical");
+        assertThat(overview().at("/etcd_state/health").asString("")).isEqualTo("critical");
     }
 
     @Test

@@ -2,13 +2,13 @@ package io.tamada.features.observability.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.time.Monotonic;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.health.ProxyCheckLog;
 import java.net.InetAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 class ProxiesTest {
 
@@ -36,7 +36,8 @@ class ProxiesTest {
                 .isEqualTo(
                         """
                         [{"address":"10.0.1.1","age_ms":1000,"checks":3,"interval_ms":2000,\
-                        "haproxy":{"node":"lb","routes":true,"sessions":7}}]""");
+                        "haproxy":{"node":"lb","routes":true,"sessions":7}}]\
+                        """);
         assertThat(list(65)).isEmpty();
     }
 
@@ -57,6 +58,6 @@ class ProxiesTest {
 
         checks.add(PROXY, STATE, at(61));
 
-        assertThat(list(61).findValuesAsText("address")).containsExactly("10.0.1.1");
+        assertThat(list(61).findValuesAsString("address")).containsExactly("10.0.1.1");
     }
 }

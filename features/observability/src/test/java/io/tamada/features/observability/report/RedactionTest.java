@@ -51,7 +51,8 @@ class RedactionTest {
                 """
                 wal-g: the key Hush07 is invalid
                 + sshpass -p hushplain scp b:/wal/0001 pg_wal/RECOVERYXLOG
-                database system is ready""";
+                database system is ready\
+                """;
         assertThat(redaction.file(log))
                 .doesNotContainIgnoringCase("hush")
                 .contains("wal-g: the key *** is invalid", "database system is ready");
@@ -63,7 +64,8 @@ class RedactionTest {
                 """
                 {"api_url":"http://db2:8008/patroni",
                  "pending_restart_reason":{"restore_command":{"new_value":"get hush"}},
-                 "server_log":["The failed archive command was: push hush","ready"]}""";
+                 "server_log":["The failed archive command was: push hush","ready"]}\
+                """;
         assertThat(redaction.file(status))
                 .doesNotContain("hush")
                 .contains("\"http://db2:8008/patroni\"", "\"ready\"");

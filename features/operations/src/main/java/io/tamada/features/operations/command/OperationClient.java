@@ -1,6 +1,5 @@
 package io.tamada.features.operations.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.ApiResult;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.DcsOptions.CommandException;
@@ -34,6 +33,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Starts and follows durable operations for a command.
 ///

@@ -1,6 +1,5 @@
 package io.tamada.features.operations.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.dcs.codec.ViewerFilter;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A durable operation in the REST API and in the JSON output of commands.
 ///
@@ -77,15 +77,14 @@ public record OperationDocument(
                 operation.startedAt().truncatedTo(ChronoUnit.MILLIS),
                 operation.updatedAt().truncatedTo(ChronoUnit.MILLIS),
                 operation.steps().stream()
-                        .map(
-                                step ->
-                                        new StepDocument(
-                                                step.description(),
-                                                step.state().label(),
-                                                nullIfEmpty(step.message()),
-                                                step.node(),
-                                                step.irreversible(),
-                                                step.timeout().toSeconds()))
+                        .map(step ->
+                                new StepDocument(
+                                        step.description(),
+                                        step.state().label(),
+                                        nullIfEmpty(step.message()),
+                                        step.node(),
+                                        step.irreversible(),
+                                        step.timeout().toSeconds()))
                         .toList(),
                 warnings.isEmpty() ? null : warnings);
     }

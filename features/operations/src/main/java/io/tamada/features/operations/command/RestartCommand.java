@@ -1,6 +1,5 @@
 package io.tamada.features.operations.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.CommandGroup;
 import io.tamada.command.DcsOptions;
 import io.tamada.command.HelpGroup;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /// Restarts PostgreSQL on members, immediately or at a scheduled time.
 @HelpGroup(CommandGroup.MAINTAIN)

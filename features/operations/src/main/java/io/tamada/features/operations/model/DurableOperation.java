@@ -1,11 +1,11 @@
 package io.tamada.features.operations.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// A task of several steps that is stored in etcd, so that any agent can continue it.
 ///
@@ -87,10 +87,8 @@ public record DurableOperation(
 
     public boolean isPastPointOfNoReturn() {
         return steps.stream()
-                .anyMatch(
-                        step ->
-                                step.irreversible()
-                                        && (step.executed() || step.state().isComplete()));
+                .anyMatch(step ->
+                        step.irreversible() && (step.executed() || step.state().isComplete()));
     }
 
     public boolean isCancellationAccepted() {

@@ -1,10 +1,10 @@
 package io.tamada.features.operations.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.rest.api.AccessRole;
 import java.time.Duration;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// A kind of durable operation, such as a rolling restart. A feature contributes kinds by
 /// implementing `OperationKindSource`.

@@ -1,13 +1,12 @@
 package io.tamada.features.operations.model;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.tamada.rest.api.ApiJson;
-import java.io.IOException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 
 /// Reads the parameters of an operation into a record.
 public final class OperationParameters {
@@ -16,7 +15,7 @@ public final class OperationParameters {
 
     /// Reads the parameters of a stored operation, to which a later release may have added fields.
     public static <T> T of(DurableOperation operation, Class<T> type) {
-        return ApiJson.MAPPER.convertValue(operation.parameters(), type);
+        return ApiJson.convert(operation.parameters(), type);
     }
 
     /// Plans with the parameters of a request, or refuses them if a field is unknown or mistyped.
@@ -29,12 +28,11 @@ public final class OperationParameters {
                             .readerFor(type)
                             .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                             .readValue(parameters);
-        } catch (IOException _) {
-            var naming = PropertyNamingStrategies.SnakeCaseStrategy.INSTANCE;
+        } catch (JacksonException _) {
             return new PlanResult.InvalidParameters(
                     "parameters: found an unknown field or a value of the wrong type, expected the fields "
                             + Stream.of(type.getRecordComponents())
-                                    .map(field -> naming.translate(field.getName()))
+                                    .map(field -> ApiJson.fieldName(field.getName()))
                                     .collect(Collectors.joining(", ")));
         }
         return planner.apply(request);

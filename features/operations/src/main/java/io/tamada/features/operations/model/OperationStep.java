@@ -1,10 +1,10 @@
 package io.tamada.features.operations.model;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// One step of a durable operation: what was planned, and how far it has come.
 ///

@@ -63,24 +63,22 @@ public record StepDefinition(
     /// Leaves the step to the member that is its target. If that member has gone, any agent takes
     /// the step, so that the operation can continue.
     public StepDefinition prefersTarget(ClusterAccess cluster) {
-        return runsIf(
-                (_, step) ->
-                        cluster.name().equals(step.target()) || cluster.wasAbsent(step.target()));
+        return runsIf((_, step) ->
+                cluster.name().equals(step.target()) || cluster.wasAbsent(step.target()));
     }
 
     /// Like [#prefersTarget], but only the target runs the check. If the target has gone, another
     /// agent runs `ifDown` instead.
     public StepDefinition onTarget(ClusterAccess cluster, StepAction ifDown) {
         return prefersTarget(cluster)
-                .checkedBy(
-                        (operation, step) -> {
-                            if (cluster.name().equals(step.target())) {
-                                return inspection.check(operation, step);
-                            }
-                            return cluster.view().member(step.target()) == null
-                                    ? ifDown.check(operation, step)
-                                    : StepCheck.waiting("Waiting for %s.".formatted(step.target()));
-                        });
+                .checkedBy((operation, step) -> {
+                    if (cluster.name().equals(step.target())) {
+                        return inspection.check(operation, step);
+                    }
+                    return cluster.view().member(step.target()) == null
+                            ? ifDown.check(operation, step)
+                            : StepCheck.waiting("Waiting for %s.".formatted(step.target()));
+                });
     }
 
     /// Like [#onTarget(ClusterAccess, StepAction)], for a step that fails if its target has gone.

@@ -1,7 +1,5 @@
 package io.tamada.features.operations.restart;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.features.api.ClusterAccess;
@@ -33,6 +31,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Restarts the servers of a cluster one at a time. This class collects the facts for
 /// [RollingRestartRules], and sends the requests that an operator would send by hand.
@@ -110,6 +110,7 @@ public final class RollingRestart implements OperationKind {
     }
 
     /// Runs the trial start on these members. A member without that check has no problem.
+    @SuppressWarnings("MixedMutabilityReturnType")
     private List<String> startProblems(DurableOperation operation, List<Member> members) {
         if (RollingRestartOptions.of(operation.parameters()).skipStartCheck()) {
             return List.of();
@@ -195,17 +196,16 @@ public final class RollingRestart implements OperationKind {
         }
         String json = body.isEmpty() ? null : ApiJson.MAPPER.valueToTree(body).toString();
         FutureTask<MemberResponse> request =
-                new FutureTask<>(
-                        () ->
-                                cluster.members()
-                                        .send(
-                                                List.of(command.member()),
-                                                command.method(),
-                                                command.path(),
-                                                json,
-                                                actor(operation),
-                                                step.timeout())
-                                        .getFirst());
+                new FutureTask<>(() ->
+                        cluster.members()
+                                .send(
+                                        List.of(command.member()),
+                                        command.method(),
+                                        command.path(),
+                                        json,
+                                        actor(operation),
+                                        step.timeout())
+                                .getFirst());
         Thread.ofPlatform().name("rolling-restart-request").daemon().start(request);
         try {
             while (true) {
@@ -229,18 +229,13 @@ public final class RollingRestart implements OperationKind {
     }
 
     private StepDefinition memberAction(Function<RollingRestartRules, RestartDecision> rule) {
-        return StepDefinition.ofRule(
-                operation -> {
-                    OperationStep step = Objects.requireNonNull(operation.currentStep());
-                    RestartDecision decision =
-                            rule.apply(new RollingRestartRules(operation, step, survey()));
-                    return new StepMove(
-                            decision.check(),
-                            () ->
-                                    send(
-                                            operation,
-                                            step,
-                                            Objects.requireNonNull(decision.command())));
-                });
+        return StepDefinition.ofRule(operation -> {
+            OperationStep step = Objects.requireNonNull(operation.currentStep());
+            RestartDecision decision =
+                    rule.apply(new RollingRestartRules(operation, step, survey()));
+            return new StepMove(
+                    decision.check(),
+                    () -> send(operation, step, Objects.requireNonNull(decision.command())));
+        });
     }
 }

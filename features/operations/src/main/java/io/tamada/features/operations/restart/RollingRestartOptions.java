@@ -1,8 +1,5 @@
 package io.tamada.features.operations.restart;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.StopOptions;
 import io.tamada.core.time.Durations;
 import java.time.Duration;
@@ -11,6 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The parameters of a rolling restart. They correspond to the options of `tamada restart`.
 ///
@@ -55,13 +55,13 @@ public record RollingRestartOptions(
     /// Reads parameters that [#errors] has accepted.
     static RollingRestartOptions of(JsonNode json) {
         return new RollingRestartOptions(
-                json.path(MEMBERS).valueStream().map(JsonNode::asText).toList(),
-                json.path(PENDING).booleanValue(),
-                json.path(POSTGRES_VERSION).asText(null),
-                json.path(TIMEOUT).asText(null),
-                json.path(WAIT).asText(null),
-                json.path(ABORT_TRANSACTIONS).booleanValue(),
-                json.path(SKIP_START_CHECK).booleanValue());
+                json.path(MEMBERS).valueStream().map(item -> item.asString("")).toList(),
+                json.path(PENDING).booleanValue(false),
+                json.path(POSTGRES_VERSION).asString(null),
+                json.path(TIMEOUT).asString(null),
+                json.path(WAIT).asString(null),
+                json.path(ABORT_TRANSACTIONS).booleanValue(false),
+                json.path(SKIP_START_CHECK).booleanValue(false));
     }
 
     /// Returns one message for each invalid parameter, up to a limit.
@@ -87,16 +87,16 @@ public record RollingRestartOptions(
 
     /// Describes what the field requires; null if the value is valid.
     private static @Nullable String expected(String field, JsonNode value) {
-        Duration time = Durations.parse(abbreviated(value.asText()));
+        Duration time = Durations.parse(abbreviated(value.asString("")));
         return switch (field) {
             case MEMBERS ->
                     value.isArray()
                                     && !value.isEmpty()
-                                    && value.valueStream().allMatch(JsonNode::isTextual)
+                                    && value.valueStream().allMatch(JsonNode::isString)
                             ? null
                             : "a list of one or more member names";
             case POSTGRES_VERSION ->
-                    value.isTextual() && value.asText().matches("[0-9]{2}(\\.[0-9]{1,3})?")
+                    value.isString() && value.asString("").matches("[0-9]{2}(\\.[0-9]{1,3})?")
                             ? null
                             : "a version such as \"17.4\"";
             case TIMEOUT ->
@@ -127,7 +127,7 @@ public record RollingRestartOptions(
                 .put(ABORT_TRANSACTIONS, abortTransactions)
                 .put(SKIP_START_CHECK, skipStartCheck);
         return json.removeIf(
-                value -> value.isNull() || (value.isBoolean() && !value.booleanValue()));
+                value -> value.isNull() || (value.isBoolean() && !value.booleanValue(false)));
     }
 
     Duration waitDuration() {

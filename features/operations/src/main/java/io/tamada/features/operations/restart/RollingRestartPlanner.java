@@ -1,6 +1,5 @@
 package io.tamada.features.operations.restart;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.AbsentMembers;
 import io.tamada.command.RestartOrder;
 import io.tamada.core.cluster.ClusterConfig;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
 
 /// Plans a rolling restart from the members' records in etcd.
 ///
@@ -59,11 +59,9 @@ public final class RollingRestartPlanner {
         }
         List<Member> members =
                 cluster.members().stream()
-                        .filter(
-                                member ->
-                                        options.members().isEmpty()
-                                                || options.members()
-                                                        .contains(member.name().value()))
+                        .filter(member ->
+                                options.members().isEmpty()
+                                        || options.members().contains(member.name().value()))
                         .filter(member -> !options.pending() || member.pendingRestart())
                         .toList();
         if (members.isEmpty() && options.pending()) {
@@ -109,10 +107,9 @@ public final class RollingRestartPlanner {
         boolean leaderFirst = RestartOrder.isLeaderFirst(members);
         List<Member> standbys =
                 cluster.members().stream()
-                        .filter(
-                                member ->
-                                        !member.equals(cluster.leaderMember())
-                                                && MemberHealth.problem(cluster, member) == null)
+                        .filter(member ->
+                                !member.equals(cluster.leaderMember())
+                                        && MemberHealth.problem(cluster, member) == null)
                         .toList();
         List<OperationStep> steps =
                 new ArrayList<>(

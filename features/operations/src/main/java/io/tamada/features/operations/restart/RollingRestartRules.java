@@ -240,35 +240,30 @@ final class RollingRestartRules {
                 .min(
                         Comparator.comparing((Member candidate) -> !isRestarted(candidate))
                                 .thenComparingInt(candidate -> -candidate.tags().failoverPriority())
-                                .thenComparing(
-                                        candidate ->
-                                                !candidate
-                                                        .collations()
-                                                        .matches(view.leaderCollations()))
+                                .thenComparing(candidate ->
+                                        !candidate.collations().matches(view.leaderCollations()))
                                 .thenComparing(Member::name))
-                .map(
-                        candidate ->
-                                send(
-                                        "Switching over from %s to %s."
-                                                .formatted(leader.name(), candidate.name()),
-                                        new MemberCommand(
-                                                leader,
-                                                "POST",
-                                                "/switchover",
-                                                Map.of(
-                                                        "leader",
-                                                        leader.name().value(),
-                                                        "candidate",
-                                                        candidate.name().value()),
-                                                stopOptions())))
-                .orElseGet(
-                        () ->
-                                RestartDecision.waiting(
-                                        "Waiting for a standby that is within maximum_lag_on_failover%s."
-                                                .formatted(
-                                                        needsSynchronousCandidate()
-                                                                ? " and synchronous"
-                                                                : "")));
+                .map(candidate ->
+                        send(
+                                "Switching over from %s to %s."
+                                        .formatted(leader.name(), candidate.name()),
+                                new MemberCommand(
+                                        leader,
+                                        "POST",
+                                        "/switchover",
+                                        Map.of(
+                                                "leader",
+                                                leader.name().value(),
+                                                "candidate",
+                                                candidate.name().value()),
+                                        stopOptions())))
+                .orElseGet(() ->
+                        RestartDecision.waiting(
+                                "Waiting for a standby that is within maximum_lag_on_failover%s."
+                                        .formatted(
+                                                needsSynchronousCandidate()
+                                                        ? " and synchronous"
+                                                        : "")));
     }
 
     /// A restart in place interrupts all clients, so a standby that is merely unreachable or

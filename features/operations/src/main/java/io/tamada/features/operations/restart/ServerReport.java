@@ -1,6 +1,5 @@
 package io.tamada.features.operations.restart;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.decision.RuleId;
 import io.tamada.core.member.Member;
@@ -10,6 +9,7 @@ import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// What a rolling restart uses of a member's `GET /patroni`. Patroni sends the same fields, except
 /// for those below `tamada`.
@@ -40,24 +40,24 @@ record ServerReport(
     static ServerReport of(JsonNode status, Member member) {
         JsonNode wal = status.path("xlog");
         JsonNode tamada = status.path("tamada");
-        long written = wal.path("location").asLong();
+        long written = wal.path("location").asLong(0);
         long replayed = wal.path("replayed_location").asLong(written);
         return new ServerReport(
-                status.path("state").asText(),
-                MemberRole.of(status.path("role").asText()),
-                inUtc(status.path("postmaster_start_time").asText("")),
-                status.path("server_version").asInt(),
-                Math.max(replayed, wal.path("received_location").asLong()),
+                status.path("state").asString(""),
+                MemberRole.of(status.path("role").asString("")),
+                inUtc(status.path("postmaster_start_time").asString("")),
+                status.path("server_version").asInt(0),
+                Math.max(replayed, wal.path("received_location").asLong(0)),
                 replayed,
                 status.has("replication_state")
-                        ? status.path("replication_state").asText().equals(Member.STREAMING)
+                        ? status.path("replication_state").asString("").equals(Member.STREAMING)
                         : !member.isTamada() && member.replicationState() == null,
-                wal.path("paused").asBoolean()
-                        || tamada.path("replay_wait").asText().equals("apply_delay"),
-                status.path("pending_restart").asBoolean(),
-                tamada.path("client_gate_shut").asBoolean(),
-                status.path("watchdog_failed").asBoolean(),
-                tamada.path("rule").path("code").asText());
+                wal.path("paused").asBoolean(false)
+                        || tamada.path("replay_wait").asString("").equals("apply_delay"),
+                status.path("pending_restart").asBoolean(false),
+                tamada.path("client_gate_shut").asBoolean(false),
+                status.path("watchdog_failed").asBoolean(false),
+                tamada.path("rule").path("code").asString(""));
     }
 
     /// A change of the server's time zone must not look like a restart.

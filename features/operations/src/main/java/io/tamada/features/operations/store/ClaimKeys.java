@@ -1,6 +1,5 @@
 package io.tamada.features.operations.store;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.ResourceClaims;
 import io.tamada.platform.dependency.ClusterResource;
@@ -9,6 +8,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /// Stores the claims of an active operation as the names of its locks in etcd.
 ///
@@ -113,7 +113,7 @@ final class ClaimKeys {
 
     private static String parameter(DurableOperation operation, String name, String fallback) {
         JsonNode value = operation.parameters().path(name);
-        return value.isTextual() ? value.asText().toLowerCase(Locale.ROOT) : fallback;
+        return value.isString() ? value.asString("").toLowerCase(Locale.ROOT) : fallback;
     }
 
     private static void addIfNamed(

@@ -1,8 +1,5 @@
 package io.tamada.features.operations.store;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationState;
 import io.tamada.features.operations.model.OperationStep;
@@ -20,6 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The stored form of an operation: a JSON object with a version.
 ///
@@ -98,7 +98,7 @@ final class OperationCodec {
     static DurableOperation decode(String id, String text) {
         ObjectNode json = Objects.requireNonNullElseGet(JsonBody.parse(text), JsonBody::empty);
         OperationState state = constant(OperationState.values(), json.path("state"));
-        boolean understood = json.path("version").asInt() == VERSION;
+        boolean understood = json.path("version").asInt(0) == VERSION;
         List<OperationStep> steps = new ArrayList<>();
         for (JsonNode step : json.path("steps")) {
             StepState stepState = constant(StepState.values(), step.path("state"));
@@ -108,18 +108,18 @@ final class OperationCodec {
         Map<String, String> notes = new HashMap<>();
         json.path("notes")
                 .properties()
-                .forEach(note -> notes.put(note.getKey(), note.getValue().asText()));
+                .forEach(note -> notes.put(note.getKey(), note.getValue().asString("")));
         DurableOperation operation =
                 new DurableOperation(
                         id,
-                        json.path("kind").asText(),
-                        json.path("actor").asText(),
+                        json.path("kind").asString(""),
+                        json.path("actor").asString(""),
                         json.has("parameters") ? json.path("parameters") : JsonBody.empty(),
                         understood && state != null ? state : OperationState.UNKNOWN,
                         steps,
                         notes,
-                        json.path("problem").asText(),
-                        json.path("result").asText(),
+                        json.path("problem").asString(""),
+                        json.path("result").asString(""),
                         instant(json.path("started_at")),
                         instant(json.path("updated_at")),
                         unknownFields(json, OPERATION_FIELDS));
@@ -130,17 +130,17 @@ final class OperationCodec {
 
     private static OperationStep step(JsonNode json, StepState state) {
         return new OperationStep(
-                json.path("action").asText(),
-                json.path("target").asText(),
-                json.path("description").asText(),
-                json.path("node").textValue(),
-                json.path("irreversible").asBoolean(),
-                Duration.ofMillis(json.path("timeout_ms").asLong()),
+                json.path("action").asString(""),
+                json.path("target").asString(""),
+                json.path("description").asString(""),
+                json.path("node").stringValue(null),
+                json.path("irreversible").asBoolean(false),
+                Duration.ofMillis(json.path("timeout_ms").asLong(0)),
                 state,
-                json.path("executed").asBoolean(),
-                json.path("failures").asInt(),
-                json.path("error").asText(),
-                json.path("message").asText(),
+                json.path("executed").asBoolean(false),
+                json.path("failures").asInt(0),
+                json.path("error").asString(""),
+                json.path("message").asString(""),
                 unknownFields(json, STEP_FIELDS));
     }
 
@@ -152,7 +152,7 @@ final class OperationCodec {
 
     private static <E extends Enum<E>> @Nullable E constant(E[] constants, JsonNode label) {
         for (E constant : constants) {
-            if (constant.name().equalsIgnoreCase(label.asText())) {
+            if (constant.name().equalsIgnoreCase(label.asString(""))) {
                 return constant;
             }
         }
@@ -161,7 +161,7 @@ final class OperationCodec {
 
     private static Instant instant(JsonNode text) {
         try {
-            return Instant.parse(text.asText());
+            return Instant.parse(text.asString(""));
         } catch (DateTimeException _) {
             return Instant.EPOCH;
         }

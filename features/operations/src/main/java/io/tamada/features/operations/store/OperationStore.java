@@ -156,10 +156,9 @@ public final class OperationStore {
         List<StoredOperation> existing = contents.operations();
         if (existing.stream()
                 .map(StoredOperation::operation)
-                .anyMatch(
-                        it ->
-                                it.id().equals(operation.id())
-                                        && it.startedAt().equals(operation.startedAt()))) {
+                .anyMatch(it ->
+                        it.id().equals(operation.id())
+                                && it.startedAt().equals(operation.startedAt()))) {
             return new StartResult.Created();
         }
         StartResult refusal = refusal(operation, claims, existing);

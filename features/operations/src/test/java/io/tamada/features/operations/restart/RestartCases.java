@@ -27,13 +27,10 @@ public final class RestartCases {
                 new RestartModel(cluster).request("{}"),
                 operation ->
                         assertThat(operation.steps())
-                                .filteredOn(
-                                        step ->
-                                                step.state() == StepState.DONE
-                                                        && step.action()
-                                                                .startsWith(
-                                                                        RollingRestartPlanner
-                                                                                .RESTART))
+                                .filteredOn(step ->
+                                        step.state() == StepState.DONE
+                                                && step.action()
+                                                        .startsWith(RollingRestartPlanner.RESTART))
                                 .map(step -> cluster.member(step.target()))
                                 .as("the restarted members")
                                 .allMatch(it -> it.starts > starts.getOrDefault(it, 0)),

@@ -2,8 +2,6 @@ package io.tamada.features.operations.restart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberRole;
 import io.tamada.core.member.MemberTags;
@@ -24,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Answers the requests of a rolling restart for the members of a [ModelCluster].
 final class RestartModel implements OperationModel {
@@ -57,13 +57,11 @@ final class RestartModel implements OperationModel {
     RestartModel(ModelCluster cluster) {
         this.cluster = cluster;
         agents =
-                cluster.connect(
-                        (member, request) ->
-                                answer(
-                                        member,
-                                        request.method() + " " + request.path(),
-                                        ApiJson.parse(
-                                                Objects.requireNonNullElse(request.body(), "{}"))));
+                cluster.connect((member, request) ->
+                        answer(
+                                member,
+                                request.method() + " " + request.path(),
+                                ApiJson.parse(Objects.requireNonNullElse(request.body(), "{}"))));
     }
 
     ServerFaults faults(String name) {
@@ -138,10 +136,10 @@ final class RestartModel implements OperationModel {
                 .as("a server is stopped only while all others are healthy")
                 .allMatch(other -> other.recovery == 0);
         if (request.equals("POST /switchover")) {
-            commands.add("switchover %s %s".formatted(name, body.path("candidate").asText()));
-            cluster.switchOver(body.path("candidate").asText());
+            commands.add("switchover %s %s".formatted(name, body.path("candidate").asString("")));
+            cluster.switchOver(body.path("candidate").asString(""));
         } else {
-            assertThat(body.path("role").asText()).isEqualTo(member.role().text());
+            assertThat(body.path("role").asString("")).isEqualTo(member.role().text());
             commands.add("restart " + name);
             cluster.restart(cluster.member(name));
         }

@@ -86,15 +86,11 @@ class RollingRestartScenariosTest {
     @Test
     void switchesOverToAStandbyWithTheLeadersCollations() throws Exception {
         Map.of("a", "2.36", "b", "2.41", "c", "2.36")
-                .forEach(
-                        (name, libc) ->
-                                model.cluster
-                                        .member(name)
-                                        .describe(
-                                                it ->
-                                                        it.withCollations(
-                                                                new CollationVersions(
-                                                                        libc, null))));
+                .forEach((name, libc) ->
+                        model.cluster
+                                .member(name)
+                                .describe(it ->
+                                        it.withCollations(new CollationVersions(libc, null))));
 
         assertSucceeds(start("{}"), "restart b", "restart c", "switchover a c");
     }

@@ -47,14 +47,13 @@ class OperationDispatcherTest {
                         Thread thread =
                                 Thread.ofPlatform()
                                         .daemon()
-                                        .start(
-                                                () -> {
-                                                    try {
-                                                        task.run();
-                                                    } catch (Exception failure) {
-                                                        throw new AssertionError(failure);
-                                                    }
-                                                });
+                                        .start(() -> {
+                                            try {
+                                                task.run();
+                                            } catch (Exception failure) {
+                                                throw new AssertionError(failure);
+                                            }
+                                        });
                         threads.add(thread);
                         return thread;
                     }

@@ -180,14 +180,13 @@ class OperationStoreTest {
     @Test
     void claimsWithoutACommonLockAlsoExcludeEachOtherWhenTheyStartTogether() throws Exception {
         FaultyKv slow = new FaultyKv(etcd);
-        slow.beforeNextRange(
-                () -> {
-                    try {
-                        start("import", ResourceClaims.NONE.needing(ClusterResource.DATA));
-                    } catch (OperationStoreException failure) {
-                        throw new AssertionError(failure);
-                    }
-                });
+        slow.beforeNextRange(() -> {
+            try {
+                start("import", ResourceClaims.NONE.needing(ClusterResource.DATA));
+            } catch (OperationStoreException failure) {
+                throw new AssertionError(failure);
+            }
+        });
 
         assertThat(
                         new OperationStore(slow, keys, InstantSource.system())
@@ -201,14 +200,12 @@ class OperationStoreTest {
     void everyClaimIsReadAsItWasStored() throws Exception {
         Set<ClusterResource> all =
                 Stream.of(ResourceKind.values())
-                        .map(
-                                it ->
-                                        new ClusterResource(
-                                                it,
-                                                it == ResourceKind.DATABASE
-                                                                || it == ResourceKind.PASSWORD
-                                                        ? "a/b"
-                                                        : ""))
+                        .map(it ->
+                                new ClusterResource(
+                                        it,
+                                        it == ResourceKind.DATABASE || it == ResourceKind.PASSWORD
+                                                ? "a/b"
+                                                : ""))
                         .collect(Collectors.toSet());
         var claims = new ResourceClaims(all, all, true);
         start("1", claims);
@@ -321,14 +318,13 @@ class OperationStoreTest {
     @Test
     void onlyOneOfTwoSimultaneousStartsSucceeds() throws Exception {
         FaultyKv slow = new FaultyKv(etcd);
-        slow.beforeNextRange(
-                () -> {
-                    try {
-                        start("rival", "servers");
-                    } catch (OperationStoreException failure) {
-                        throw new AssertionError(failure);
-                    }
-                });
+        slow.beforeNextRange(() -> {
+            try {
+                start("rival", "servers");
+            } catch (OperationStoreException failure) {
+                throw new AssertionError(failure);
+            }
+        });
 
         StartResult result =
                 new OperationStore(slow, keys, InstantSource.system())

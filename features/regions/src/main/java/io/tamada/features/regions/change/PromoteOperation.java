@@ -1,6 +1,5 @@
 package io.tamada.features.regions.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.StandbyPromotion;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.EventKind;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `region-promote`, which makes this region the primary one without the consent of
 /// the other. Its lock is its own, because an interrupted switch may be waiting for that region.

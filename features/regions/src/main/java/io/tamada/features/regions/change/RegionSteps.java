@@ -30,13 +30,12 @@ final class RegionSteps {
     /// Returns a step that ends the operation if the link is removed, because no step could finish
     /// then.
     static StepDefinition whileLinked(LocalRegion region, StepMove.MoveRule rule) {
-        return StepDefinition.ofRule(
-                operation ->
-                        region.config().link() == null
-                                ? StepMove.of(
-                                        StepCheck.abandon(
-                                                "The link has been removed. Run tamada cluster region in the other region."))
-                                : rule.decide(operation));
+        return StepDefinition.ofRule(operation ->
+                region.config().link() == null
+                        ? StepMove.of(
+                                StepCheck.abandon(
+                                        "The link has been removed. Run tamada cluster region in the other region."))
+                        : rule.decide(operation));
     }
 
     static int term(DurableOperation operation) {

@@ -1,6 +1,5 @@
 package io.tamada.features.regions.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.PromotionFacts;
 import io.tamada.core.failover.PromotionRule;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `region-switch`, which makes this standby region the primary one without losing a
 /// commit. It runs in the region that is promoted, so the promotion and the undo exclude each other

@@ -231,13 +231,11 @@ public final class RegionCommand extends DcsCommand {
                 ClusterView view = region.view();
                 Member leader = view.leaderMember();
                 if (leader != null
-                        && view.memberNames(
-                                        it ->
-                                                !it.tags().noStream()
-                                                        && !(it.isStreaming()
-                                                                && Objects.equals(
-                                                                        it.timeline(),
-                                                                        leader.timeline())))
+                        && view.memberNames(it ->
+                                        !it.tags().noStream()
+                                                && !(it.isStreaming()
+                                                        && Objects.equals(
+                                                                it.timeline(), leader.timeline())))
                                 .isEmpty()
                         && region.status().streaming()) {
                     printLine(RegionText.role(RegionRole.STANDBY, status.name(), status.other()));

@@ -143,10 +143,9 @@ public final class AgentRegionHost implements RegionHost {
         List<String> others =
                 context.cluster()
                         .lastView()
-                        .memberNames(
-                                it ->
-                                        !it.tags().neverLeads()
-                                                && !it.name().value().equals(server.member()));
+                        .memberNames(it ->
+                                !it.tags().neverLeads()
+                                        && !it.name().value().equals(server.member()));
         List<TimelineHistory.Entry> history = status.history().entries();
         String members =
                 others.stream().map(ApiJson::text).collect(Collectors.joining(",", "{", "}"));

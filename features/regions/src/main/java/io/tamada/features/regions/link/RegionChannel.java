@@ -1,6 +1,5 @@
 package io.tamada.features.regions.link;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.member.MemberName;
 import io.tamada.core.wal.Lsn;
@@ -17,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Sends requests to the members of the other region.
 final class RegionChannel {
@@ -119,9 +119,9 @@ final class RegionChannel {
 
     private TimelineHistory.Entry entry(JsonNode row) {
         return new TimelineHistory.Entry(
-                new Timeline(Math.max(1, row.path(0).asInt())),
-                new Lsn(row.path(1).asLong()),
-                row.path(2).asText(),
+                new Timeline(Math.max(1, row.path(0).asInt(0))),
+                new Lsn(row.path(1).asLong(0)),
+                row.path(2).asString(""),
                 null,
                 null);
     }

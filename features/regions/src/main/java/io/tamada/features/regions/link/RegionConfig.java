@@ -1,11 +1,5 @@
 package io.tamada.features.regions.link;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.cluster.SlotSettings;
@@ -21,6 +15,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.StringNode;
 
 /// Reads and changes the parts of a dynamic configuration that concern the other region.
 ///
@@ -107,7 +107,7 @@ public record RegionConfig(ObjectNode json) {
 
     private static ObjectNode stored(RegionLink link) {
         ObjectNode section = ApiJson.MAPPER.valueToTree(link);
-        return section.removeIf(it -> it.isTextual() && it.asText().isEmpty());
+        return section.removeIf(it -> it.isString() && it.asString("").isEmpty());
     }
 
     /// Keeps the records of removed links, which are part of the same section.
@@ -170,7 +170,7 @@ public record RegionConfig(ObjectNode json) {
     }
 
     public boolean hasRepository() {
-        return at("tamada.backup.repository").isTextual();
+        return at("tamada.backup.repository").isString();
     }
 
     public void acceptWrites() {
@@ -195,7 +195,7 @@ public record RegionConfig(ObjectNode json) {
     }
 
     public boolean usesRepository() {
-        return json.path(STANDBY).path(RESTORE_COMMAND).asText().equals(FETCH);
+        return json.path(STANDBY).path(RESTORE_COMMAND).asString("").equals(FETCH);
     }
 
     /// Lets a standby cluster also restore WAL from the backup repository.
@@ -212,7 +212,7 @@ public record RegionConfig(ObjectNode json) {
     /// Limits the WAL that the slot retains, unless the cluster has a limit.
     void limitSlot() {
         if (!decoded(json).limitsSlotWal()) {
-            set("tamada.slot_wal_budget", TextNode.valueOf(SlotSettings.FOLLOWER_BUDGET));
+            set("tamada.slot_wal_budget", StringNode.valueOf(SlotSettings.FOLLOWER_BUDGET));
         }
     }
 
@@ -238,7 +238,7 @@ public record RegionConfig(ObjectNode json) {
 
     /// Returns the names of the entries of the secret store that the repositories need.
     List<String> credentials() {
-        return at("tamada.backup").findValuesAsText("credentials");
+        return at("tamada.backup").findValuesAsString("credentials");
     }
 
     /// Returns the first configuration of the other region.

@@ -152,7 +152,7 @@ public record RegionInvitations(FeatureContext context, LocalRegion region) {
     }
 
     private static String localName(RegionConfig config) {
-        return config.json().at("/tamada/region/name").asText(DEFAULT_NAME);
+        return config.json().at("/tamada/region/name").asString(DEFAULT_NAME);
     }
 
     private static String checked(String where, @Nullable String text) {

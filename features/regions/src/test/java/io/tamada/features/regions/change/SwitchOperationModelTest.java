@@ -68,27 +68,26 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     void endsWithOnePrimaryWhereverTheNetworkFails() throws InterruptedException {
         for (boolean isOneWay : List.of(true, false)) {
             new ModelScenario<>(this::start)
-                    .afterEveryCrash(
-                            run -> {
-                                RegionsModel.ModelRegion east = run.model().east;
-                                east.losesResponses = isOneWay;
-                                east.isReachable = isOneWay;
-                                run.move(10);
-                                boolean isCancelled = run.cancel();
-                                run.move(10);
-                                east.losesResponses = false;
-                                east.isReachable = true;
-                                assertThat(run.finish().state())
-                                        .isEqualTo(
-                                                isCancelled
-                                                        ? OperationState.CANCELLED
-                                                        : OperationState.SUCCEEDED);
-                                if (isCancelled) {
-                                    assertUndone(run);
-                                } else {
-                                    assertApplied(run);
-                                }
-                            });
+                    .afterEveryCrash(run -> {
+                        RegionsModel.ModelRegion east = run.model().east;
+                        east.losesResponses = isOneWay;
+                        east.isReachable = isOneWay;
+                        run.move(10);
+                        boolean isCancelled = run.cancel();
+                        run.move(10);
+                        east.losesResponses = false;
+                        east.isReachable = true;
+                        assertThat(run.finish().state())
+                                .isEqualTo(
+                                        isCancelled
+                                                ? OperationState.CANCELLED
+                                                : OperationState.SUCCEEDED);
+                        if (isCancelled) {
+                            assertUndone(run);
+                        } else {
+                            assertApplied(run);
+                        }
+                    });
         }
     }
 
@@ -120,21 +119,20 @@ class SwitchOperationModelTest extends OperationContract<RegionsModel> {
     @Test
     void yieldsToAForcedPromotionOfTheDemotedRegion() throws InterruptedException {
         new ModelScenario<>(this::start)
-                .afterEveryCrash(
-                        run -> {
-                            RegionsModel model = run.model();
-                            RegionConfig east = model.east.config();
-                            if (east.role() == RegionRole.STEPPING_DOWN) {
-                                model.isForced = true;
-                                RegionRules.force(east, east.requireLink().term(), Instant.EPOCH);
-                                model.east.store(east);
-                                run.finish();
-                                assertThatNoException().isThrownBy(model.west.region::exchange);
-                                model.settle();
-                                assertThat(model.east.isWritable()).isTrue();
-                                assertThat(model.west.isWritable()).isFalse();
-                            }
-                        });
+                .afterEveryCrash(run -> {
+                    RegionsModel model = run.model();
+                    RegionConfig east = model.east.config();
+                    if (east.role() == RegionRole.STEPPING_DOWN) {
+                        model.isForced = true;
+                        RegionRules.force(east, east.requireLink().term(), Instant.EPOCH);
+                        model.east.store(east);
+                        run.finish();
+                        assertThatNoException().isThrownBy(model.west.region::exchange);
+                        model.settle();
+                        assertThat(model.east.isWritable()).isTrue();
+                        assertThat(model.west.isWritable()).isFalse();
+                    }
+                });
     }
 
     @Test

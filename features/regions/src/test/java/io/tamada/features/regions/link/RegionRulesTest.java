@@ -53,7 +53,7 @@ class RegionRulesTest {
                 });
         var _ = west.region.exchange();
         assertThat(west.config().shared()).isEqualTo(east.config().shared());
-        assertThat(west.config().json().path("ttl").asInt()).isEqualTo(5);
+        assertThat(west.config().json().path("ttl").asInt(0)).isEqualTo(5);
         assertThat(model.imported).containsOnlyKeys("second-backup-1");
 
         change(west, it -> it.json().remove("postgresql"));
@@ -306,14 +306,14 @@ class RegionRulesTest {
         RegionConfig config =
                 RegionConfig.parse(
                         """
-            {"slots": {"unused": {}}, "permanent_slots": {"kept": {"type": "physical"}}}""");
+                        {"slots": {"unused": {}}, "permanent_slots": {"kept": {"type": "physical"}}}\
+                        """);
         config.setLink(east.config().requireLink());
 
         assertThat(ClusterConfigCodec.decode(Bytes.utf8(config.json().toString()), _ -> {}))
-                .satisfies(
-                        it ->
-                                assertThat(it.slots().permanent())
-                                        .containsOnlyKeys("kept", RemoteSource.REGION_SLOT));
+                .satisfies(it ->
+                        assertThat(it.slots().permanent())
+                                .containsOnlyKeys("kept", RemoteSource.REGION_SLOT));
         assertThat(config.forStandby(List.of(), "db1", 5432).json().toString())
                 .doesNotContain("kept");
     }
@@ -324,10 +324,8 @@ class RegionRulesTest {
         assertThat(
                         Stream.of(RegionState.class, RegionLink.class)
                                 .flatMap(it -> Stream.of(it.getRecordComponents()))
-                                .filter(
-                                        it ->
-                                                !it.getAnnotatedType()
-                                                        .isAnnotationPresent(Nullable.class))
+                                .filter(it ->
+                                        !it.getAnnotatedType().isAnnotationPresent(Nullable.class))
                                 .map(RecordComponent::getName))
                 .containsOnly(
                         "link",

@@ -2,7 +2,6 @@ package io.tamada.features.regions.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.RemoteSource;
 import io.tamada.core.region.RegionInquiry;
 import io.tamada.core.time.Monotonic;
@@ -33,6 +32,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Links two [ModelCluster]s as regions, which run the real rules and requests. `east` is the
 /// primary region at first, and the operations run in `west`.
@@ -46,6 +46,7 @@ public final class RegionsModel implements OperationModel {
 
         /// The link and the keeper of the first member.
         public final LocalRegion region;
+
         public final RegionKeeper keeper;
 
         public final String name;

@@ -1,7 +1,6 @@
 package io.tamada.features.topology.api;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micronaut.http.annotation.Body;
 import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
@@ -16,6 +15,7 @@ import io.tamada.rest.api.ProblemException;
 import io.tamada.rest.api.RequiresAccess;
 import io.tamada.rest.api.RequiresRole;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Serves the topology over GraphQL. The library is loaded by the first request that is enabled.
 @Controller("/v1/graphql")

@@ -1,6 +1,5 @@
 package io.tamada.features.topology.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import graphql.ExecutionInput;
 import graphql.GraphQL;
 import graphql.execution.ResultNodesInfo;
@@ -10,6 +9,7 @@ import io.tamada.rest.api.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
 
 /// Limits the memory of GraphQL requests. The defaults of the library assume a much larger heap.
 /// Each limit leaves room for the introspection query of the usual tools.
@@ -65,7 +65,7 @@ final class GraphqlLimits {
 
     /// Adds up the names and the values, without building the text.
     private static long length(JsonNode node) {
-        return node.asText().length()
+        return node.asString("").length()
                 + node.propertyStream().mapToLong(field -> field.getKey().length()).sum()
                 + node.valueStream().mapToLong(GraphqlLimits::length).sum();
     }

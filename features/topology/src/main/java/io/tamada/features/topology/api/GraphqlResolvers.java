@@ -1,8 +1,5 @@
 package io.tamada.features.topology.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.tamada.config.AgentSettings;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.topology.plan.ClusterShape;
@@ -16,6 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyNamingStrategies;
 
 /// Answers the fields of one GraphQL request with [TopologyService].
 final class GraphqlResolvers {
@@ -61,7 +61,7 @@ final class GraphqlResolvers {
     }
 
     private TopologyService service(JsonNode arguments) {
-        return service.named(arguments.path("serviceId").asText());
+        return service.named(arguments.path("serviceId").asString(""));
     }
 
     Object topology(JsonNode arguments) throws UnavailableException {
@@ -86,20 +86,17 @@ final class GraphqlResolvers {
     }
 
     Object addReplica(JsonNode arguments) throws UnavailableException {
-        boolean routes = arguments.path("enableHAProxy").asBoolean();
+        boolean routes = arguments.path("enableHAProxy").asBoolean(false);
         var body =
-                new StageBodies.ReplicasBody(arguments.path("count").asInt(), null, null, routes);
+                new StageBodies.ReplicasBody(arguments.path("count").asInt(0), null, null, routes);
         TopologyService named = service(arguments);
         List<ReplicaNode> replicas = new ArrayList<>();
         named.health().members().stream()
                 .filter(member -> member.role().equals("replica"))
-                .forEach(
-                        it ->
-                                replicas.add(
-                                        new ReplicaNode(
-                                                it.name(),
-                                                it.state(),
-                                                it.lag() < 0 ? null : it.lag())));
+                .forEach(it ->
+                        replicas.add(
+                                new ReplicaNode(
+                                        it.name(), it.state(), it.lag() < 0 ? null : it.lag())));
         TopologyService.StartedChange started = named.start(body.request(), actor);
         started.plan()
                 .newNodes()
@@ -141,7 +138,7 @@ final class GraphqlResolvers {
     }
 
     Object switchOver(JsonNode arguments) throws UnavailableException {
-        return service(arguments).switchOver(arguments.path("targetNode").asText(), actor);
+        return service(arguments).switchOver(arguments.path("targetNode").asString(""), actor);
     }
 
     private AgentSettings settings() {

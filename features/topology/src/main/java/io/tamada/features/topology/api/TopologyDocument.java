@@ -1,6 +1,5 @@
 package io.tamada.features.topology.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.Member;
 import io.tamada.core.net.HostPort;
 import io.tamada.features.operations.command.OperationDocument;
@@ -19,6 +18,7 @@ import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// The topology of the cluster.
 ///
@@ -181,13 +181,12 @@ public record TopologyDocument(
                 checkpoint.takenAt(),
                 checkpoint.backup(),
                 checkpoint.addedNodes().stream()
-                        .map(
-                                node ->
-                                        new CreatedService(
-                                                node,
-                                                shape.witnesses().contains(node)
-                                                        ? "witness"
-                                                        : "postgres_replica"))
+                        .map(node ->
+                                new CreatedService(
+                                        node,
+                                        shape.witnesses().contains(node)
+                                                ? "witness"
+                                                : "postgres_replica"))
                         .toList(),
                 Stream.of(checkpoint.last(), checkpoint.first())
                         .filter(edit -> !edit.values().isEmpty())

@@ -1,8 +1,5 @@
 package io.tamada.features.topology.api;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import graphql.ExecutionInput;
 import graphql.GraphQL;
 import graphql.GraphqlErrorBuilder;
@@ -20,6 +17,9 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
 
 /// Connects the schema `topology.graphqls` to [GraphqlResolvers].
 final class TopologyGraphql {

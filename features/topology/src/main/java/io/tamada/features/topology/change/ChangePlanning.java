@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.features.api.MemberClient;
 import io.tamada.features.api.MemberResponse;
 import io.tamada.features.backup.shared.SharedRepository;
@@ -15,6 +14,7 @@ import io.tamada.features.topology.plan.TopologyRequest;
 import io.tamada.rest.api.UnavailableException;
 import java.time.Instant;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /// Collects what [TopologyPlanner] needs to know, and plans requests with it.
 public record ChangePlanning(
@@ -73,7 +73,7 @@ public record ChangePlanning(
                             "%s cannot run the poolers: %s"
                                     .formatted(
                                             response.member().name(),
-                                            report.path("missing").asText()));
+                                            report.path("missing").asString("")));
                 }
             }
         }

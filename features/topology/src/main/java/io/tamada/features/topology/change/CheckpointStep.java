@@ -35,7 +35,7 @@ record CheckpointStep(TopologySite site) implements StepAction {
             return step.executed() ? StepCheck.done(recorded) : StepCheck.execute(recorded);
         }
         for (DurableOperation backup : site.operationsOfKind(BACKUP_KIND)) {
-            if (backup.parameters().path("note").asText().equals(noteOf(operation))) {
+            if (backup.parameters().path("note").asString("").equals(noteOf(operation))) {
                 return resultOf(backup);
             }
         }

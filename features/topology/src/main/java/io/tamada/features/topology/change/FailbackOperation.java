@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.dcs.codec.ClusterConfigCodec;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `failback`, which switches over to the preferred member in [TemporaryQuorum]
 /// mode. It is durable, so the synchronous mode is restored even if its runner fails.

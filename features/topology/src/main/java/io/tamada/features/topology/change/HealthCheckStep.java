@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.EventKind;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -10,6 +9,7 @@ import io.tamada.features.topology.plan.ClusterShape;
 import io.tamada.features.topology.plan.TopologyHealthRules;
 import io.tamada.rest.api.UnavailableException;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// Waits until the cluster works as configured, and records the change as an event.
 final class HealthCheckStep implements StepAction {

@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationStep;
@@ -10,6 +9,7 @@ import io.tamada.features.topology.plan.SettingsEdit;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.api.UnavailableException;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// Changes the dynamic configuration. The previous values are stored in a note first.
 ///

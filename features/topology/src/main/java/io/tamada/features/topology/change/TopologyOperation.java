@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.operations.model.DurableOperation;
 import io.tamada.features.operations.model.OperationKind;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /// The operation `change-topology`, whose parameters are a [TopologyRequest].
 public final class TopologyOperation implements OperationKind {

@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.command.EtcdMembershipReader;
 import io.tamada.command.JoinCommandSource;
 import io.tamada.core.cluster.ClusterView;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Surveys the nodes of the cluster, and makes the changes that a topology consists of. A change
 /// throws a [ProblemException] if it is refused.
@@ -111,18 +111,12 @@ public class TopologySite {
                 .min(
                         Comparator.comparing(
                                 it -> node == null || !it.name().equals(node.id().value())))
-                .map(
-                        member ->
-                                cluster.status(
-                                        member.clientUrls().getFirst(), ClusterAccess.ETCD_TIMEOUT))
-                .map(
-                        it ->
-                                it
-                                                instanceof
-                                                EtcdResult.Done<EtcdCluster.EtcdMemberStatus>(
-                                                        var status)
-                                        ? status.version()
-                                        : null)
+                .map(member ->
+                        cluster.status(member.clientUrls().getFirst(), ClusterAccess.ETCD_TIMEOUT))
+                .map(it ->
+                        it instanceof EtcdResult.Done<EtcdCluster.EtcdMemberStatus>(var status)
+                                ? status.version()
+                                : null)
                 .orElse(null);
     }
 

@@ -39,14 +39,10 @@ final class TopologyText {
             List<String> lines = new ArrayList<>();
             lines.add("%s %s a month%s".formatted(cost.total(), cost.currency(), difference(plan)));
             cost.items()
-                    .forEach(
-                            it ->
-                                    lines.add(
-                                            "  %d x %s: %s"
-                                                    .formatted(
-                                                            it.quantity(),
-                                                            it.name(),
-                                                            it.amount())));
+                    .forEach(it ->
+                            lines.add(
+                                    "  %d x %s: %s"
+                                            .formatted(it.quantity(), it.name(), it.amount())));
             rows(text, "Cost", lines);
         }
         rows(

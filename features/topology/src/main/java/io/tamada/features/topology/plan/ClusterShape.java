@@ -106,11 +106,10 @@ public record ClusterShape(ClusterView view, EtcdMembership etcd, Map<String, No
 
     public List<String> provisioners() {
         return nodes().stream()
-                .filter(
-                        node -> {
-                            NodeReport report = reports.get(node);
-                            return report != null && report.provisioner();
-                        })
+                .filter(node -> {
+                    NodeReport report = reports.get(node);
+                    return report != null && report.provisioner();
+                })
                 .toList();
     }
 

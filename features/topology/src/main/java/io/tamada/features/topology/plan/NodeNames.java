@@ -21,6 +21,7 @@ final class NodeNames {
 
     /// A name that has recently left the cluster is not reused unless it is given, because a
     /// provisioner may still have that node's data.
+    @SuppressWarnings("MixedMutabilityReturnType")
     static List<String> choose(ClusterShape shape, @Nullable List<String> given, int count)
             throws PlanRefusal {
         Set<String> slots = new HashSet<>();

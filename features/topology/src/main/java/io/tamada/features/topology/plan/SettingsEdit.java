@@ -1,8 +1,5 @@
 package io.tamada.features.topology.plan;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.dcs.codec.ClusterConfigCodec;
 import io.tamada.dcs.kv.Bytes;
@@ -13,6 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// New values for settings of the dynamic configuration.
 ///
@@ -86,18 +86,17 @@ public record SettingsEdit(Map<String, JsonNode> values) {
     }
 
     private void writeTo(ObjectNode document) {
-        values.forEach(
-                (key, value) -> {
-                    List<String> path = List.of(key.split("\\.", -1));
-                    ObjectNode section = document;
-                    for (String name : path.subList(0, path.size() - 1)) {
-                        section =
-                                section.get(name) instanceof ObjectNode inner
-                                        ? inner
-                                        : section.putObject(name);
-                    }
-                    section.set(path.getLast(), value);
-                });
+        values.forEach((key, value) -> {
+            List<String> path = List.of(key.split("\\.", -1));
+            ObjectNode section = document;
+            for (String name : path.subList(0, path.size() - 1)) {
+                section =
+                        section.get(name) instanceof ObjectNode inner
+                                ? inner
+                                : section.putObject(name);
+            }
+            section.set(path.getLast(), value);
+        });
     }
 
     /// Returns one line for each setting.
@@ -111,7 +110,7 @@ public record SettingsEdit(Map<String, JsonNode> values) {
         if (value.isNull()) {
             return "(default)";
         }
-        return value.isValueNode() ? value.asText() : value.toString();
+        return value.isValueNode() ? value.asString("") : value.toString();
     }
 
     private static JsonNode valueOf(String key, JsonNode config) {

@@ -86,13 +86,10 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
         if (stage < 3) {
             // A node that is down leaves first, because it counts against etcd's majority.
             shape.witnesses()
-                    .forEach(
-                            it ->
-                                    removed.add(
-                                            shape.view().hasAgent(new MemberName(it))
-                                                    ? removed.size()
-                                                    : 0,
-                                            it));
+                    .forEach(it ->
+                            removed.add(
+                                    shape.view().hasAgent(new MemberName(it)) ? removed.size() : 0,
+                                    it));
         }
         return TopologyChange.titled(title(before.stage(), stage))
                 .withNewLeader(primary.equals(leader) ? null : primary)
@@ -152,10 +149,8 @@ record ShrinkRules(ClusterShape shape, String leader, TopologyRequest request, I
                 Comparator.comparing((String node) -> !node.equals(primary))
                         .thenComparing(node -> !shape.isServing(node))
                         .thenComparing(node -> !isNeeded.test(node))
-                        .thenComparing(
-                                node ->
-                                        provisioners.contains(primary)
-                                                || !provisioners.contains(node))
+                        .thenComparing(node ->
+                                provisioners.contains(primary) || !provisioners.contains(node))
                         .thenComparingLong(node -> countInSiteOf(node, ranked))
                         .thenComparingLong(node -> countInSiteOf(node, shape.witnesses()))
                         .thenComparing(node -> sync == null || !sync.lists(new MemberName(node)))

@@ -1,6 +1,5 @@
 package io.tamada.features.topology.plan;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.member.MemberName;
 import io.tamada.features.api.link.RegionLink;
 import io.tamada.platform.dependency.Dependencies;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /// Turns a request into a change, or refuses it.
 public final class TopologyPlanner {

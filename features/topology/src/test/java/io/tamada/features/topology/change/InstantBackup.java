@@ -1,6 +1,5 @@
 package io.tamada.features.topology.change;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.features.operations.model.OperationKind;
 import io.tamada.features.operations.model.OperationStep;
@@ -12,6 +11,7 @@ import io.tamada.platform.dependency.ClusterResource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
 
 /// Takes the place of the operation `backup` in a cluster that lacks the backup feature.
 record InstantBackup() implements OperationKind {

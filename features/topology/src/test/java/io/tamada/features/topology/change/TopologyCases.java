@@ -43,14 +43,13 @@ public final class TopologyCases {
                                 }
                                 // The result names every node that had to stay.
                                 assertThat(names(cluster))
-                                        .filteredOn(
-                                                it ->
-                                                        result.contains(it)
-                                                                || !operation
-                                                                        .result()
-                                                                        .contains(
-                                                                                it
-                                                                                        + " has become the leader"))
+                                        .filteredOn(it ->
+                                                result.contains(it)
+                                                        || !operation
+                                                                .result()
+                                                                .contains(
+                                                                        it
+                                                                                + " has become the leader"))
                                         .as("the members")
                                         .isEqualTo(result);
                             });
@@ -62,7 +61,7 @@ public final class TopologyCases {
         return new PairCase.PreparedCase(
                 model.failback(),
                 _ ->
-                        assertThat(cluster.configJson().path("synchronous_mode").asText())
+                        assertThat(cluster.configJson().path("synchronous_mode").asString(""))
                                 .as("synchronous_mode")
                                 .isEqualTo("true"));
     }

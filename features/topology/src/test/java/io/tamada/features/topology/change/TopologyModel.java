@@ -2,8 +2,6 @@ package io.tamada.features.topology.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.tamada.command.JoinCommandSource;
 import io.tamada.command.JoinToken;
 import io.tamada.config.AgentSettings;
@@ -60,6 +58,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Gives the members of a [ModelCluster] machines with managed etcd, each of which has a
 /// provisioner. Whenever time passes, the machines and the calls of the provisioner advance by one
@@ -152,7 +152,7 @@ final class TopologyModel implements OperationModel {
     /// Returns the backups that a change has started.
     List<DurableOperation> backups() {
         return cluster.operations.list().stream()
-                .filter(it -> it.parameters().path("note").asText().startsWith("checkpoint"))
+                .filter(it -> it.parameters().path("note").asString("").startsWith("checkpoint"))
                 .toList();
     }
 
@@ -378,15 +378,15 @@ final class TopologyModel implements OperationModel {
             }
             case "PATCH /config" -> cluster.configure((ObjectNode) body);
             case "POST /switchover" -> {
-                assertThat(body.path("leader").asText()).isEqualTo(leader);
-                assertThat(cluster.configJson().path("synchronous_mode").asBoolean())
+                assertThat(body.path("leader").asString("")).isEqualTo(leader);
+                assertThat(cluster.configJson().path("synchronous_mode").asBoolean(false))
                         .as("no standby is synchronous")
                         .isFalse();
-                if (!isCandidate(body.path("candidate").asText())) {
+                if (!isCandidate(body.path("candidate").asString(""))) {
                     return new WebRequests.WebResult.Responded(
                             412, "The candidate is not streaming.");
                 }
-                leader = body.path("candidate").asText();
+                leader = body.path("candidate").asString("");
                 cluster.switchOver(leader);
                 switchovers++;
             }

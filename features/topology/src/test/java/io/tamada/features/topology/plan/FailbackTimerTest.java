@@ -34,12 +34,8 @@ class FailbackTimerTest {
 
         assertThat(
                         IntStream.range(0, 100)
-                                .filter(
-                                        minute ->
-                                                isDue(
-                                                        minute % 9 == 0 ? down : HEALTHY,
-                                                        "db1",
-                                                        minute)))
+                                .filter(minute ->
+                                        isDue(minute % 9 == 0 ? down : HEALTHY, "db1", minute)))
                 .isEmpty();
     }
 

@@ -91,14 +91,12 @@ final class Shapes {
                 view ->
                         view.withMembers(
                                 view.members().stream()
-                                        .map(
-                                                it -> {
-                                                    int number =
-                                                            Integer.parseInt(
-                                                                    it.name().value().substring(2));
-                                                    return it.withSite(
-                                                            sites.substring(number - 1, number));
-                                                })
+                                        .map(it -> {
+                                            int number =
+                                                    Integer.parseInt(
+                                                            it.name().value().substring(2));
+                                            return it.withSite(sites.substring(number - 1, number));
+                                        })
                                         .toList()));
     }
 

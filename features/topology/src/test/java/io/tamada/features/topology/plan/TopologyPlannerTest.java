@@ -382,14 +382,13 @@ class TopologyPlannerTest {
                 .hasMessageContaining("db2 is down");
         assertThatThrownBy(() -> plan(Shapes.withReport(THREE, "db2", null), ha))
                 .hasMessageContaining("earlier release");
-        assertThatThrownBy(
-                        () ->
-                                plan(
-                                        Shapes.withReport(
-                                                THREE,
-                                                "db2",
-                                                new NodeReport(false, false, null, null, false)),
-                                        ha))
+        assertThatThrownBy(() ->
+                        plan(
+                                Shapes.withReport(
+                                        THREE,
+                                        "db2",
+                                        new NodeReport(false, false, null, null, false)),
+                                ha))
                 .hasMessageContaining("HAProxy is not installed on db2");
     }
 
@@ -397,10 +396,9 @@ class TopologyPlannerTest {
     void machinesThatOtherClustersNeedAreNotRemoved() throws PlanRefusal {
         var conditions = new TopologyPlanner.PlanConditions(Shapes.NOW, null, null, "needed");
 
-        assertThatThrownBy(
-                        () ->
-                                TopologyPlanner.plan(
-                                        Shapes.request("{'change':'shrink'}"), THREE, conditions))
+        assertThatThrownBy(() ->
+                        TopologyPlanner.plan(
+                                Shapes.request("{'change':'shrink'}"), THREE, conditions))
                 .hasMessage("needed");
         assertThat(
                         TopologyPlanner.plan(
