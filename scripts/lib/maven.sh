@@ -52,7 +52,8 @@ download_maven() {
     mkdir -p "$root/.build"
     unpacked=$(mktemp -d "$root/.build/maven.XXXXXX")
     # Outside the checkout, Maven does not read a POM that may be too new for it.
-    (cd / && JAVA_HOME=$java_home mvn --batch-mode --quiet --strict-checksums \
+    (cd / && JAVA_HOME=$java_home MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}" \
+        mvn --batch-mode --quiet --strict-checksums \
         org.apache.maven.plugins:maven-dependency-plugin:3.11.0:unpack \
         "-Dartifact=org.apache.maven:apache-maven:$maven_release:tar.gz:bin" \
         "-DoutputDirectory=$unpacked" "-DmarkersDirectory=$unpacked") >&2 9>&- || true

@@ -42,7 +42,7 @@ public final class DocumentFormatOption {
         return switch (format) {
             case PRETTY -> forPeople;
             case JSON -> ApiJson.MAPPER.valueToTree(document).toPrettyString() + "\n";
-            case YAML -> YamlText.block(ApiJson.MAPPER.convertValue(document, Object.class));
+            case YAML -> YamlText.block(ApiJson.convert(document, Object.class));
         };
     }
 }

@@ -44,7 +44,7 @@ final class ForkApplications {
         StoredForks stored =
                 document == null
                         ? null
-                        : ApiJson.MAPPER.convertValue(ApiJson.parse(document), StoredForks.class);
+                        : ApiJson.convert(ApiJson.parse(document), StoredForks.class);
         return stored != null
                         && stored.timeline() >= Math.max(firstTimeline, timeline - 1)
                         && stored.timeline() <= timeline

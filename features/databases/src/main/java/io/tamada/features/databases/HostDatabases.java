@@ -88,7 +88,7 @@ final class HostDatabases {
             throw unknown(cluster);
         }
         String restricted = QueryString.with(path, "cluster", cluster);
-        return ApiJson.MAPPER.convertValue(
+        return ApiJson.convert(
                 hosted.send(
                         cluster, HostedClusters.RelayedRequest.of(method, restricted, body, actor)),
                 type);

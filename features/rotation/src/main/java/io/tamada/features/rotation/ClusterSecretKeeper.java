@@ -61,9 +61,7 @@ class ClusterSecretKeeper {
 
     @Nullable SecretEntry read() throws SecretStoreException {
         String text = SecretStores.ofAgent(context).get(SECRET_NAME);
-        return text == null
-                ? null
-                : ApiJson.MAPPER.convertValue(ApiJson.parse(text), SecretEntry.class);
+        return text == null ? null : ApiJson.convert(ApiJson.parse(text), SecretEntry.class);
     }
 
     void store(SecretEntry entry) throws SecretStoreException {

@@ -74,9 +74,7 @@ record SessionFacts(List<LoginSettings> logins, List<String> subscriptions) {
     /// Returns [#NONE] if an earlier release has run the upgrade.
     static SessionFacts recorded(Path state, int major) throws IOException {
         String json = DurableFiles.readOrNull(file(state, major));
-        return json == null
-                ? NONE
-                : ApiJson.MAPPER.convertValue(ApiJson.parse(json), SessionFacts.class);
+        return json == null ? NONE : ApiJson.convert(ApiJson.parse(json), SessionFacts.class);
     }
 
     private static Path file(Path state, int major) {

@@ -25,7 +25,7 @@ record UpgradeAssessment(
     }
 
     static UpgradeAssessment parse(String json) {
-        return ApiJson.MAPPER.convertValue(ApiJson.parse(json), UpgradeAssessment.class);
+        return ApiJson.convert(ApiJson.parse(json), UpgradeAssessment.class);
     }
 
     /// Adds a reason for which the operation would not start.

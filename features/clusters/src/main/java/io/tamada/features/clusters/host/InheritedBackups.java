@@ -61,9 +61,7 @@ public record InheritedBackups(HostMachine host) {
         List<ClusterInventory.DestroyedCluster> copy =
                 ApiJson.parse(Objects.requireNonNullElse(DurableFiles.readOrNull(file), "[]"))
                         .valueStream()
-                        .map(it ->
-                                ApiJson.MAPPER.convertValue(
-                                        it, ClusterInventory.DestroyedCluster.class))
+                        .map(it -> ApiJson.convert(it, ClusterInventory.DestroyedCluster.class))
                         .toList();
         ClusterInventory inventory =
                 stored.remembering(copy).equals(stored)

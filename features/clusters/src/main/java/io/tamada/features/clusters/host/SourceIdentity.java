@@ -115,9 +115,7 @@ public record SourceIdentity(
     private static @Nullable InheritedPasswords read(SecretStore store, String id)
             throws SecretStoreException {
         String text = store.get(entryName(id));
-        return text == null
-                ? null
-                : ApiJson.MAPPER.convertValue(ApiJson.parse(text), InheritedPasswords.class);
+        return text == null ? null : ApiJson.convert(ApiJson.parse(text), InheritedPasswords.class);
     }
 
     /// Gives a new node the inherited passwords, in the way in which it would keep rotated ones.

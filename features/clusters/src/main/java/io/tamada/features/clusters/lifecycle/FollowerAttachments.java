@@ -92,7 +92,7 @@ record FollowerAttachments(HostMachine host, String source, String follower) {
                     .path("databases")
                     .valueStream()
                     .flatMap(database -> database.path(field).valueStream())
-                    .map(it -> ApiJson.MAPPER.convertValue(it, AttachedLogin.class))
+                    .map(it -> ApiJson.convert(it, AttachedLogin.class))
                     .filter(it -> it.cluster().equals(follower))
                     .toList();
         } catch (ProblemException _) {

@@ -101,8 +101,7 @@ public final class DatabaseCatalog {
                         "SELECT document::text FROM tamada_catalog.databases WHERE %s ORDER BY name COLLATE \"C\""
                                 .formatted(condition))
                 .stream()
-                .map(text ->
-                        ApiJson.MAPPER.convertValue(ApiJson.parse(text), ManagedDatabase.class))
+                .map(text -> ApiJson.convert(ApiJson.parse(text), ManagedDatabase.class))
                 .toList();
     }
 

@@ -125,7 +125,7 @@ final class OperationText {
     }
 
     private static String document(Object value, OutputFormat format) {
-        Object plain = ApiJson.MAPPER.convertValue(value, Object.class);
+        Object plain = ApiJson.convert(value, Object.class);
         return format == OutputFormat.JSON
                 ? OutputFormat.json(plain) + "\n"
                 : YamlText.block(plain);

@@ -17,7 +17,7 @@ record ChangeSummary(
         List<String> nodes) {
 
     static ChangeSummary of(DurableOperation operation) {
-        return ApiJson.MAPPER.convertValue(
+        return ApiJson.convert(
                 ApiJson.parse(operation.steps().getFirst().target()), ChangeSummary.class);
     }
 

@@ -17,7 +17,7 @@ record NodeTarget(String node, List<String> provisioners, @Nullable Boolean witn
     }
 
     static NodeTarget of(OperationStep step) {
-        return ApiJson.MAPPER.convertValue(ApiJson.parse(step.target()), NodeTarget.class);
+        return ApiJson.convert(ApiJson.parse(step.target()), NodeTarget.class);
     }
 
     /// An agent without a provisioner takes the step only while no agent with one is running, so
