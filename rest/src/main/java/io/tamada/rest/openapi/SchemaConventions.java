@@ -28,19 +28,15 @@ final class SchemaConventions {
             }
         }
         schema.remove("nullable");
-        if (schema.path("additionalProperties").booleanValue(false)) {
-            // This is the default.
-            schema.remove("additionalProperties");
-        }
         // The generator describes Object as a JSON object, but a list or a map of it has any
         // values.
         for (String element : List.of("items", "additionalProperties")) {
-            apply(schema.path(element));
             if (schema.path(element) instanceof ObjectNode values
-                    && values.size() == 1
+                    && values.size() == (values.path("additionalProperties").isBoolean() ? 2 : 1)
                     && values.path("type").asString("").equals("object")) {
                 values.removeAll();
             }
+            apply(schema.path(element));
         }
         for (String children : List.of("properties", "allOf", "anyOf", "oneOf")) {
             schema.path(children).forEach(SchemaConventions::apply);
