@@ -65,11 +65,7 @@ final class AgentCommand implements Callable<Integer> {
                 errors.forEach(System.err::println);
                 yield ExitCodes.BAD_CONFIGURATION;
             }
-            case SettingsResult.Loaded loaded -> {
-                int code = run(loaded, file);
-                // Only systemd needs this code. Scripts and other supervisors expect 1.
-                yield code == ExitCodes.FOREIGN_DATA && !isService() ? 1 : code;
-            }
+            case SettingsResult.Loaded loaded -> run(loaded, file);
         };
     }
 
@@ -115,10 +111,12 @@ final class AgentCommand implements Callable<Integer> {
                         "started as root; dropped privileges and running as user {}", owner.name());
             }
             TamadaSettings.Node node = settings.tamada().node();
-            return exits.exit(
+            int code =
                     node == null
                             ? CommandSocket.runAgent(settings, file, null, null, _ -> {})
-                            : ConfiguredNode.run(settings, node, file, CommandSocket::runAgent));
+                            : ConfiguredNode.run(settings, node, file, CommandSocket::runAgent);
+            // Only systemd needs this code. Scripts and other supervisors expect 1.
+            return exits.exit(code == ExitCodes.FOREIGN_DATA && !isService() ? 1 : code);
         } catch (IOException e) {
             System.err.println(
                     "log.dir: found "

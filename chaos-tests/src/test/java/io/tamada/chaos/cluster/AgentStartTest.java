@@ -41,10 +41,11 @@ class AgentStartTest {
                     """
                             .formatted(nodes.data(1)));
             assertThat(nodes.attempt("tamada agent '%s'".formatted(nodes.file(1))).code())
-                    .isEqualTo(4);
+                    .as("the exit code outside a systemd service")
+                    .isOne();
             assertThat(nodes.attempt("tamada -c db1.yml doctor").output())
                     .containsPattern(
-                            "FAIL +agent on this node: exited at \\S+ with code 4: the data directory belongs to another cluster");
+                            "FAIL +agent on this node: exited at \\S+ with code 1: the data directory belongs to another cluster");
         }
     }
 
