@@ -12,13 +12,11 @@ import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.member.Member;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.report.ArchiverStatus;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.features.backup.repository.PgBackRestConfig;
 import io.tamada.features.backup.scratch.ArchivedMarker;
@@ -163,15 +161,10 @@ record LocalNode(
     /// @param marker the result of [#writeMarker].
     Catalog readCatalog(PgBackRest pgBackRest, @Nullable WalMarker marker)
             throws BackupException, InterruptedException {
-        RepairedCatalog.CatalogSource source =
-                () -> new CatalogReader(pgBackRest).read(ArchivedPosition.after(marker));
-        if (marker == null) {
-            return source.read();
-        }
-        try (SqlSession primary = connect(null)) {
-            return RepairedCatalog.read(primary, marker, source);
+        try (SqlSession primary = marker == null ? null : connect(null)) {
+            return RepairedCatalog.read(pgBackRest, primary, marker);
         } catch (SqlFailure _) {
-            return source.read();
+            return RepairedCatalog.read(pgBackRest, null, marker);
         }
     }
 

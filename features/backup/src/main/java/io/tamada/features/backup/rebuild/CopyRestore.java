@@ -1,6 +1,5 @@
 package io.tamada.features.backup.rebuild;
 
-import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RepositoryNumber;
 import io.tamada.features.backup.catalog.RestorePlan;
@@ -11,7 +10,6 @@ import io.tamada.features.backup.recovery.RecoveryEngine;
 import io.tamada.features.backup.recovery.RecoveryPurpose;
 import io.tamada.features.backup.recovery.RecoverySite;
 import io.tamada.features.backup.repository.BackupException;
-import io.tamada.features.backup.repository.CatalogReader;
 import io.tamada.features.backup.scratch.ArchivedMarker;
 import io.tamada.features.backup.scratch.MemberConfigFile;
 import io.tamada.features.backup.scratch.RepairedCatalog;
@@ -47,12 +45,7 @@ public record CopyRestore(InstanceSettings member, Path data, Path log) {
                     primary == null || target instanceof RestoreTarget.AtBackup
                             ? null
                             : mark(primary);
-            ArchivedPosition archived = ArchivedPosition.after(marker);
-            var reader = new CatalogReader(source.pgBackRest());
-            Catalog catalog =
-                    primary == null || marker == null
-                            ? reader.read(archived)
-                            : RepairedCatalog.read(primary, marker, () -> reader.read(archived));
+            Catalog catalog = RepairedCatalog.read(source.pgBackRest(), primary, marker);
             if (marker != null && !catalog.archive().contains(marker.segment())) {
                 marker = null;
             }

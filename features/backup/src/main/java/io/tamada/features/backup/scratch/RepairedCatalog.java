@@ -1,9 +1,12 @@
 package io.tamada.features.backup.scratch;
 
+import io.tamada.features.backup.catalog.ArchivedPosition;
 import io.tamada.features.backup.catalog.Catalog;
 import io.tamada.features.backup.catalog.RecoveryWindow;
 import io.tamada.features.backup.catalog.WalMarker;
 import io.tamada.features.backup.repository.BackupException;
+import io.tamada.features.backup.repository.CatalogReader;
+import io.tamada.features.backup.repository.PgBackRest;
 import io.tamada.platform.runtime.Deadline;
 import io.tamada.postgres.sql.SqlFailure;
 import io.tamada.postgres.sql.SqlSession;
@@ -25,6 +28,15 @@ public final class RepairedCatalog {
     /// Lists the repository.
     public interface CatalogSource {
         Catalog read() throws BackupException, InterruptedException;
+    }
+
+    /// Reads the repository directly. Without a primary or a marker, nothing is awaited.
+    public static Catalog read(
+            PgBackRest pgBackRest, @Nullable SqlSession primary, @Nullable WalMarker marker)
+            throws BackupException, InterruptedException {
+        var reader = new CatalogReader(pgBackRest);
+        CatalogSource source = () -> reader.read(ArchivedPosition.after(marker));
+        return primary == null || marker == null ? source.read() : read(primary, marker, source);
     }
 
     /// Returns a catalog with a gap if the primary lacks that WAL too, does not respond, or makes
