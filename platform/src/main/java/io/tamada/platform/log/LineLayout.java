@@ -12,7 +12,6 @@ import java.util.logging.LogRecord;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectMapper;
 
 /// Formats a log record, either with a pattern of Python placeholders such as `%(levelname)-8s` or
 /// as JSON.
@@ -27,7 +26,6 @@ final class LineLayout {
     private final DateTimeFormatter time;
     private final ZoneId zone = ZoneId.systemDefault();
     private final String process = Long.toString(ProcessHandle.current().pid());
-    private final ObjectMapper json = Json.MAPPER;
 
     LineLayout(LogSettings settings) {
         this.settings = settings;
@@ -86,7 +84,7 @@ final class LineLayout {
         }
         fields.putAll(settings.staticFields());
         try {
-            return json.writeValueAsString(fields);
+            return Json.MAPPER.writeValueAsString(fields);
         } catch (JacksonException e) {
             throw new IllegalStateException("cannot write a log record as JSON", e);
         }

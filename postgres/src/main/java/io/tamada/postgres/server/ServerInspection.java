@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -41,8 +40,7 @@ public record ServerInspection(InstanceParts instance) {
 
     /// `heaviest` is there with `pg_stat_statements`; `error` says why something else is not.
     public ObjectNode read() {
-        ObjectMapper json = Json.MAPPER;
-        ObjectNode all = json.createObjectNode();
+        ObjectNode all = Json.MAPPER.createObjectNode();
         ArrayNode lines = all.putArray("server_log");
         lastLines(instance.settings().dataDirectory()).forEach(lines::add);
         try (Connection session =
@@ -53,12 +51,12 @@ public record ServerInspection(InstanceParts instance) {
                                 TIMEOUT)) {
             all.set(
                     "longest",
-                    json.readTree(Objects.requireNonNull(Sessions.one(session, LONGEST))));
+                    Json.MAPPER.readTree(Objects.requireNonNull(Sessions.one(session, LONGEST))));
             String schema = Sessions.one(session, SCHEMA);
             if (schema != null) {
                 all.set(
                         "heaviest",
-                        json.readTree(
+                        Json.MAPPER.readTree(
                                 Objects.requireNonNull(Sessions.one(session, heaviest(schema)))));
             }
         } catch (SQLException | JacksonException failure) {

@@ -31,9 +31,7 @@ final class SchemaConventions {
         // The generator describes Object as a JSON object, but a list or a map of it has any
         // values.
         for (String element : List.of("items", "additionalProperties")) {
-            if (schema.path(element) instanceof ObjectNode values
-                    && values.size() == (values.path("additionalProperties").isBoolean() ? 2 : 1)
-                    && values.path("type").asString("").equals("object")) {
+            if (schema.path(element) instanceof ObjectNode values && describesAnyObject(values)) {
                 values.removeAll();
             }
             apply(schema.path(element));
@@ -41,6 +39,11 @@ final class SchemaConventions {
         for (String children : List.of("properties", "allOf", "anyOf", "oneOf")) {
             schema.path(children).forEach(SchemaConventions::apply);
         }
+    }
+
+    private static boolean describesAnyObject(ObjectNode schema) {
+        int keywords = schema.path("additionalProperties").isBoolean() ? 2 : 1;
+        return schema.size() == keywords && schema.path("type").asString("").equals("object");
     }
 
     /// For a record that extends another schema with `allOf`, the generator puts the record's own
