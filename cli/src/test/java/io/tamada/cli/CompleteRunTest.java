@@ -45,6 +45,7 @@ class CompleteRunTest {
                 #!/bin/sh
                 case "$*" in *"${WHEN:-never}"*) ;; *) RESULT='2 passed, 0 failed, 1 skipped' CODE=0 ;; esac
                 echo "$RESULT" >"$TAMADA_RESULT_FILE"
+                case "$*" in *--versions*) mkdir -p .build/complete/versions ;; esac
                 echo "ran $*"
                 exit "$CODE"
                 """);
