@@ -54,6 +54,7 @@ class PublishedReleaseTest {
                 small/packaging/release 0.0.1
                 test -z "$(ls www)"
                 small/packaging/release 0.0.2 $options --output www
+                git -C small grep --quiet tamada:0.0.2 v0.0.2 -- docs/README.md
                 "$checkout/packaging/upload" "$PWD/www" $options "$checkout/target/packages"
                 """);
     }

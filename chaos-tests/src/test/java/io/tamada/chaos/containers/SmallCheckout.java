@@ -41,7 +41,7 @@ final class SmallCheckout {
         cp -R '%2$s/packaging' '%2$s/scripts' '%2$s/.gitignore' . && cp -RL '%2$s/charts/tamada' charts
         printf '#!/bin/sh\\n[ "$1" = tag ] || exec %%s "$@"\\n' "$(command -v docker)" >../bin/docker
         echo '#!/bin/sh' >.ci/complete && chmod +x tamada .ci/complete ../bin/docker
-        echo '<revision>0.0.1</revision>' >pom.xml && echo '# A small manual' >docs/README.md
+        echo '<revision>0.0.1</revision>' >pom.xml && echo '# A small manual of tamada:0.0.1' >docs/README.md
         git init -q && git config user.name test && git config user.email test@example.com
         git add -A && git commit -qm test
         """
