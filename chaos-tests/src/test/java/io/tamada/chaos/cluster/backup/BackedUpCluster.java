@@ -7,6 +7,7 @@ import io.tamada.chaos.cluster.Await;
 import io.tamada.chaos.cluster.ClusterPlan;
 import io.tamada.chaos.cluster.Clusters;
 import io.tamada.chaos.cluster.Launched;
+import io.tamada.chaos.cluster.Sql;
 import io.tamada.chaos.cluster.TestCluster;
 import io.tamada.chaos.cluster.TestNode;
 import io.tamada.chaos.cluster.TestSignal;
@@ -196,6 +197,18 @@ public final class BackedUpCluster {
         CommandOutcome outcome = run(arguments);
         assertThat(outcome.code()).as(outcome.output()).isZero();
         return outcome.output();
+    }
+
+    /// Waits until the primary has archived every complete segment in the first repository. The
+    /// agent's report can be older than the last segment, so this asks the server.
+    public void awaitEmptyBacklog() {
+        int port = primary().postgresPort();
+        String waiting = "SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'";
+        Await.until(
+                "the archiving of all segments",
+                TIMEOUT,
+                () -> Sql.peek(port, waiting).equals("0"),
+                this::events);
     }
 
     /// Reads the primary's `/v1/backups` until a fresh listing fulfills the condition.

@@ -86,9 +86,7 @@ class HangingRepositoryTest {
                                         "SELECT pg_walfile_name(pg_current_wal_insert_lsn())"));
         for (int round = 0; round < 4; round++) {
             addSegments(4);
-            backups.awaitOverview(
-                    "the first repository",
-                    it -> it.at("/archiver/pending_segments").asInt(1) == 0);
+            backups.awaitEmptyBacklog();
         }
         Await.until(
                 "the WAL to be removed",

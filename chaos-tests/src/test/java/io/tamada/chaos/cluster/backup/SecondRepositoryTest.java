@@ -91,9 +91,7 @@ class SecondRepositoryTest {
         String start = Sql.peek(port, "SELECT pg_current_wal_lsn()");
         for (int half = 0; half < 2; half++) {
             addSegments(backups, 4);
-            backups.awaitOverview(
-                    "the first repository",
-                    it -> it.at("/archiver/pending_segments").asInt(1) == 0);
+            backups.awaitEmptyBacklog();
         }
         String isReleased =
                 "SELECT restart_lsn > '%s'::pg_lsn + 64e6 FROM pg_replication_slots WHERE slot_name = 'tamada_wal_archive'"
