@@ -82,9 +82,6 @@ class DedicatedDatabaseTest {
 
         assertThat(nodes.tamada(1, "db attach orders --app web --cluster reports --as REPORTS"))
                 .contains("REPORTS_URL=", ":%d/orders".formatted(nodes.firstClusterPort()));
-        String url =
-                nodes.run("tamada -c db1.yml db url orders --app web --cluster reports 2>/dev/null")
-                        .lastLine();
         assertThat(nodes.tamada(1, "db list"))
                 .contains("web, web (reports)")
                 .containsOnlyOnce("orders_owner");
@@ -104,6 +101,9 @@ class DedicatedDatabaseTest {
                 .contains("DATABASE_URL=")
                 .doesNotContain("REPORTS");
         nodes.tamada(1, "db attach orders --app web --cluster reports --as REPORTS");
+        String url =
+                nodes.run("tamada -c db1.yml db url orders --app web --cluster reports 2>/dev/null")
+                        .lastLine();
         String before = nodes.tamada(1, "db env web");
 
         nodes.tamada(1, "cluster unfollow reports");
