@@ -23,19 +23,19 @@ jobs:
       matrix:
         command: [./tamada test, ./tamada test --journeys, ./tamada test --components, ./tamada test --shipped, ./tamada check]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
           check-latest: true
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # The tests install Helm, rclone and further versions of PostgreSQL with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
       # The tests run as root, because they install packages and start servers as the user postgres.
@@ -46,10 +46,10 @@ jobs:
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
