@@ -36,6 +36,11 @@ jobs:
           node-version: 26
       # The tests install Helm, rclone and further versions of PostgreSQL with it.
       - uses: mamba-org/setup-micromamba@v3
+      # The user postgres runs the further versions of PostgreSQL from the checkout, which is below this directory.
+      - run: chmod o+x "$HOME"
+      # ansible-lint refuses to run if the first Ansible in PATH is not the one of its own package.
+      - if: matrix.command == './tamada check'
+        run: pipx uninstall ansible-core
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
       # The tests run as root, because they install packages and start servers as the user postgres.

@@ -45,10 +45,17 @@ jobs:
           node-version: 26
       # The tests install Helm, rclone and further versions of PostgreSQL with it.
       - uses: mamba-org/setup-micromamba@v3
+      # The user postgres runs the further versions of PostgreSQL from the checkout, which is below this directory.
+      - run: chmod o+x "$HOME"
+      # ansible-lint refuses to run if the first Ansible in PATH is not the one of its own package.
+      - if: matrix.part == 'check'
+        run: pipx uninstall ansible-core
       # Without this image, the tests of the packages and of the container image are skipped.
       - run: docker pull debian:trixie-slim
       - if: startsWith(matrix.part, 'newest')
         run: docker pull debian:sid-slim
+      - if: matrix.part == 'arm64'
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends qemu-user-static binfmt-support
       - run: sudo git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # The tests run as root, because they install packages and start servers as the user postgres.
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/complete ${{ matrix.part }}
