@@ -51,9 +51,11 @@ class PublishedReleaseTest {
                 mkdir -m 700 "$GNUPGHOME"
                 gpg --batch --passphrase '' --quick-generate-key release@example.com rsa3072 sign
                 gpg --batch --passphrase '' --quick-generate-key other@example.com ed25519 sign
+                gpg --batch --passphrase '' --cert-digest-algo SHA1 --quick-generate-key old@example.com rsa2048 sign
                 small/packaging/release 0.0.1
                 test -z "$(ls www)"
                 small/packaging/release 0.0.2 $options --output www
+                grep created: www/charts/index.yaml >first-release-date
                 git -C small grep --quiet tamada:0.0.2 v0.0.2 -- docs/README.md
                 "$checkout/packaging/upload" "$PWD/www" $options "$checkout/target/packages"
                 """);
@@ -187,6 +189,35 @@ class PublishedReleaseTest {
     }
 
     @Test
+    void eachChartKeepsItsReleaseDate() {
+        assertThat(shell("grep created: www/charts/index.yaml").lines().map(String::strip))
+                .hasSize(2)
+                .contains(shell("cat first-release-date"));
+    }
+
+    @Test
+    void anInterruptedUploadCanBeRepeated() throws IOException {
+        Files.writeString(
+                Files.createDirectory(work.resolve("failing")).resolve("rclone"),
+                """
+                #!/bin/sh
+                echo >>calls && [ "$(wc -l <calls)" -le "$LIMIT" ] && PATH=${PATH#*:} exec rclone "$@"
+                """);
+        // The first two calls of rclone precede the upload.
+        shell(
+                """
+                chmod +x failing/rclone
+                upload() { small/packaging/upload "$PWD/interrupted" $options small/target/packages; }
+                for limit in 3 4 5; do
+                    rm -rf interrupted calls
+                    if (export LIMIT=$limit PATH="$PWD/failing:$PATH" && upload); then exit 1; fi
+                    upload
+                    (cd interrupted && gpg --verify SHA256SUMS.asc SHA256SUMS && sha256sum --check SHA256SUMS)
+                done
+                """);
+    }
+
+    @Test
     void theSignedChecksumsCoverEveryDownload() {
         assertThat(
                         shell(
@@ -283,6 +314,8 @@ class PublishedReleaseTest {
         refuses(publish + "--key nobody@example.com --check", "exactly one");
         refuses(publish + "--key example.com --check", "exactly one");
         refuses(publish + "--key other@example.com --check", "found another key");
+        refuses(publish + "--key other@example.com --output new --check", "expected RSA");
+        refuses(publish + "--key old@example.com --output new --check", "with SHA-1");
         refuses(publish + "--output small --check", "found other files");
         refuses(publish, "no directory of packages");
         refuses(publish + "small", "no SHA256SUMS");
