@@ -33,19 +33,28 @@
         tamada_setup_options must not contain --join, --standby-of, --restore-from, --from-patroni, --output, --overwrite or
         --no-start. Instead of --witness, --backup-to and the passwords, use tamada_witness, tamada_backup_to and tamada_secrets.
 
-# Ansible reports an undefined variable with the values or the lines around it, even with no_log. This template therefore
-# tests each value before it is used.
+# Ansible reports an error in a template with the values or the lines around it, and since version 2.19 even with no_log.
+# In these versions, a value that cannot be evaluated has the type of a marker, so the type is tested before the value is used.
 - name: Validate tamada_secrets
-  ansible.builtin.assert:
-    that: not tamada_secret_errors
-    fail_msg: tamada_secrets must map names that begin with TAMADA_ or PATRONI_ to strings, and use only defined variables.
-    quiet: true
   any_errors_fatal: true
-  vars:
-    tamada_secret_errors: >-
-      {%- if tamada_secrets is defined and tamada_secrets is mapping -%}
-      {%- for name in tamada_secrets -%}
-      {%- if name is not match('(TAMADA|PATRONI)_[A-Z0-9_]+$') -%}name{%- endif -%}
-      {%- if tamada_secrets[name] is not defined or tamada_secrets[name] is not string -%}value{%- endif -%}
-      {%- endfor -%}
-      {%- else -%}type{%- endif -%}
+  block:
+    - name: Test each value of tamada_secrets
+      ansible.builtin.assert:
+        that: not tamada_secret_errors
+        quiet: true
+      no_log: true
+      vars:
+        tamada_secret_errors: >-
+          {%- if 'Marker' not in tamada_secrets | type_debug and tamada_secrets is defined and tamada_secrets is mapping -%}
+          {%- for name in tamada_secrets -%}
+          {%- if name is not match('(TAMADA|PATRONI)_[A-Z0-9_]+$') -%}name{%- endif -%}
+          {%- if 'Marker' in tamada_secrets[name] | type_debug
+                 or tamada_secrets[name] is not defined or tamada_secrets[name] is not string -%}value{%- endif -%}
+          {%- endfor -%}
+          {%- else -%}type{%- endif -%}
+  rescue:
+    - name: Refuse tamada_secrets
+      ansible.builtin.fail:
+        msg: >-
+          tamada_secrets must map names that begin with TAMADA_ or PATRONI_ to strings, and use only defined variables.
+          Write !unsafe before a value that contains a curly bracket.
