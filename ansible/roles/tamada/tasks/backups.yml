@@ -9,12 +9,15 @@
   ansible.builtin.set_fact:
     tamada_present_repository: "{{ (tamada_backup_status.stdout | from_json).repository | default('') }}"
 
+# Tamada removes repeated slashes, and a slash at the end.
 - name: Refuse to change the backup repository
   ansible.builtin.fail:
     msg: >-
       The cluster is backed up to {{ tamada_present_repository }}, but tamada_backup_to is {{ tamada_backup_to }}.
       Correct the variable, or change the repository with `tamada backup setup`.
-  when: tamada_present_repository | regex_replace('/+$', '') not in ['', tamada_backup_to | regex_replace('/+$', '')]
+  when:
+    - tamada_present_repository != ''
+    - (tamada_present_repository ~ '/') | regex_replace('/+', '/') != (tamada_backup_to ~ '/') | regex_replace('/+', '/')
 
 - name: Report that backups would be set up
   ansible.builtin.debug:
