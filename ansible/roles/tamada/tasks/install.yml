@@ -15,10 +15,18 @@
       ansible.builtin.package:
         name: tamada
         state: latest
+      register: tamada_package
+      until: tamada_package is succeeded or tamada_package.msg | default('') is not search(tamada_apt_lock_error)
+      retries: "{{ tamada_attempts }}"
+      delay: "{{ tamada_apt_lock_delay }}"
 
 - name: Install pgBackRest
   ansible.builtin.package:
     name: pgbackrest
+  register: tamada_package
+  until: tamada_package is succeeded or tamada_package.msg | default('') is not search(tamada_apt_lock_error)
+  retries: "{{ tamada_attempts }}"
+  delay: "{{ tamada_apt_lock_delay }}"
   when:
     - tamada_has_backups | bool and not tamada_witness | bool
     - tamada_host.is_node or not ansible_check_mode

@@ -18,6 +18,8 @@
   module_defaults:
     ansible.builtin.apt:
       install_recommends: false
+      # The tasks repeat the attempt themselves, because older versions of Ansible do not pass this timeout to apt-get.
+      lock_timeout: 0
   block:
     # The nodes are updated first, because a new host gets the newest release.
     - name: Update the nodes

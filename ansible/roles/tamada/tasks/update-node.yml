@@ -20,6 +20,10 @@
       ansible.builtin.package:
         name: tamada
         state: latest
+      register: tamada_package
+      until: tamada_package is succeeded or tamada_package.msg | default('') is not search(tamada_apt_lock_error)
+      retries: "{{ tamada_attempts }}"
+      delay: "{{ tamada_apt_lock_delay }}"
 
     - name: Identify the running agent again  # noqa: command-instead-of-module
       ansible.builtin.command: *agent

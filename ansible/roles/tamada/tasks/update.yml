@@ -1,4 +1,14 @@
 ---
+# The next task needs this package, which a node may lack if the role has not set it up.
+- name: Install python3-apt
+  ansible.builtin.apt:
+    name: python3-apt
+  register: tamada_package
+  until: tamada_package is succeeded or tamada_package.msg | default('') is not search(tamada_apt_lock_error)
+  retries: "{{ tamada_attempts }}"
+  delay: "{{ tamada_apt_lock_delay }}"
+  when: tamada_host.is_node and ansible_facts.os_family == 'Debian'
+
 - name: Look for a newer package  # noqa: package-latest
   ansible.builtin.package:
     name: tamada

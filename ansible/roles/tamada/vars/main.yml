@@ -7,6 +7,10 @@ tamada_has_backups: "{{ tamada_backup_to != 'none' }}"
 # A wait ends after this many attempts, which are two seconds apart.
 tamada_attempts: 90
 
+# A task that finds apt locked is repeated for 15 minutes, because a new machine often runs unattended-upgrades.
+tamada_apt_lock_error: (Could not get|Unable to acquire the dpkg frontend|Unable to|Failed to) lock
+tamada_apt_lock_delay: 10
+
 # This lock is held while a command changes the host, even if the run that has started the command was interrupted.
 tamada_lock_file: /run/tamada-ansible.lock
 

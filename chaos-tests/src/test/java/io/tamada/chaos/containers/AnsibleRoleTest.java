@@ -33,10 +33,11 @@ class AnsibleRoleTest {
     private static final String PLAYBOOK = "ansible-playbook -i /inventory /ansible/playbook.yml";
     private static final String REFUSED = "a cluster may exist, so none is created";
 
-    /// The quotes and the dollar sign must reach Tamada unchanged.
+    /// The quotes and the dollar sign must reach Tamada unchanged. Tamada removes the additional
+    /// slashes.
     private static final String VARIABLES =
             """
-            tamada_backup_to: /mnt/backup
+            tamada_backup_to: /mnt//backup/
             tamada_databases: [shop]
             tamada_setup_options: [--ttl, 30]
             tamada_secrets:
@@ -131,9 +132,28 @@ class AnsibleRoleTest {
         host("ans1").run("systemctl start ssh");
         assertThat(play(2, "-e '{tamada_setup_options: [--join, none]}'"))
                 .contains("must not contain --join");
+        control.write("/bad.yml", "tamada_secrets: {PATRONI_RESTAPI_PASSWORD: 'confidential{#x'}");
+        assertThat(play(2, "-e @/bad.yml")).contains("!unsafe").doesNotContain("confidential");
+        lockAptOnce(host("ans1"));
         assertThat(play(2, "-e '{tamada_setup_options: [--ttl, 1]}'"))
+                .contains("RETRYING: [ans1]")
                 .containsPattern("tamada setup has failed: .*--ttl: found 1");
         hosts.values().forEach(machine -> assertThat(machine.run("ls /etc/tamada")).isEmpty());
+    }
+
+    /// Locks the package lists as `apt-daily.service` does, until apt-get has failed once.
+    private void lockAptOnce(BareMachine machine) {
+        machine.write(
+                "/lock.py",
+                """
+                import fcntl, os, time
+                lock = open("/var/lib/apt/lists/lock", "w")
+                fcntl.lockf(lock, fcntl.LOCK_EX)
+                end = time.time() + 300
+                while time.time() < end and os.popen("journalctl").read().count("Error-Mode=any") < 2:
+                    time.sleep(1)
+                """);
+        machine.run("systemd-run python3 /lock.py");
     }
 
     private void createsAClusterDespiteAnInterruption() {
@@ -149,6 +169,9 @@ class AnsibleRoleTest {
         assertThat(last.run("tamada backup status -f json")).contains("\"encrypted\" : true");
         assertThat(last.run("tamada rotate show superuser")).contains("confidential 'super' $user");
         assertThat(last.run("pg_lsclusters --no-header")).isEmpty();
+        // A node that was set up by hand may lack this package.
+        last.run("dpkg --purge python3-apt");
+        play(0, "");
         assertThat(changedHosts(play(0, ""))).isEmpty();
     }
 
