@@ -34,6 +34,7 @@ public final class SetupNodes implements AutoCloseable {
     private final Path binDirectory;
     private final Path launcher;
     private int commands;
+    private int firstClusterPort;
 
     public record Result(int code, String output) {
 
@@ -292,8 +293,12 @@ public final class SetupNodes implements AutoCloseable {
         tamada(1, "edit-config --force -s tamada.clusters.first_port=" + firstClusterPort());
     }
 
-    int firstClusterPort() {
-        return 10_000 + postgres % 1000 * 4;
+    /// Reserves the ports of the dedicated clusters when a test first needs them.
+    synchronized int firstClusterPort() {
+        if (firstClusterPort == 0) {
+            firstClusterPort = FreePorts.block();
+        }
+        return firstClusterPort;
     }
 
     /// Returns the directory of a node's dedicated clusters.

@@ -20,6 +20,12 @@ public final class FreePorts {
     private static final int HIGHEST = 32_000;
     private static final int MAX_TRIES = 1_000;
 
+    /// The blocks lie below the ports that dedicated clusters choose by default.
+    private static final int FIRST_BLOCK = 13_000;
+
+    private static final int BLOCKS = 70;
+    private static final int BLOCK_SIZE = 100;
+
     /// The UDP port of the same number stays bound until the JVM exits. It does not hinder the
     /// server, and it keeps the tests in this JVM and in others from reserving the port again.
     private static final List<DatagramSocket> RESERVATIONS = new ArrayList<>();
@@ -33,6 +39,18 @@ public final class FreePorts {
     /// Reserves two consecutive ports, and returns the first.
     public static int pair() {
         return consecutive(2);
+    }
+
+    /// Reserves 100 consecutive ports, and returns the first. Blocks do not overlap, so the
+    /// reservation of that port covers the others.
+    public static synchronized int block() {
+        for (int tries = 0; tries < MAX_TRIES; tries++) {
+            int first = FIRST_BLOCK + BLOCK_SIZE * ThreadLocalRandom.current().nextInt(BLOCKS);
+            if (reserve(first)) {
+                return first;
+            }
+        }
+        throw new IllegalStateException("found no free block of ports in " + MAX_TRIES + " tries");
     }
 
     private static synchronized int consecutive(int count) {
