@@ -107,6 +107,8 @@ class InterruptionTest {
                 DataDirectory left = victim.control.observe().directory();
                 if (left instanceof DataDirectory.Interrupted) {
                     interrupted++;
+                    assertThat(left)
+                            .isEqualTo(new DataDirectory.Interrupted("rewind", Timeline.FIRST));
                     assertThat(end).isInstanceOf(ServerTask.Failed.class);
                     assertThat(victim.fail(new PostgresCommand.StartAsPrimary()))
                             .contains("rewind");
@@ -149,7 +151,7 @@ class InterruptionTest {
             diverge(a, b);
             StateDirectory state = new StateDirectory(a.settings.stateDirectory());
             a.succeed(new PostgresCommand.Rewind(b.name, b.upstream()));
-            state.markRewind(new Timeline(2), false);
+            state.markRewind(Timeline.FIRST, new Timeline(2), false);
             assertThat(Files.readString(state.toolLog("pg_rewind")))
                     .contains("rewinding from last common checkpoint");
 
@@ -176,7 +178,7 @@ class InterruptionTest {
             b.succeed(new PostgresCommand.Stop(StopMode.FAST));
             // What a rewind against a leader that is gone has left behind.
             StateDirectory state = new StateDirectory(b.settings.stateDirectory());
-            state.markRewind(new Timeline(7), false);
+            state.markRewind(null, new Timeline(7), false);
             Files.writeString(
                     state.toolLog("pg_rewind"),
                     "pg_rewind: rewinding from last common checkpoint at 0/2000028 on timeline 1\n");

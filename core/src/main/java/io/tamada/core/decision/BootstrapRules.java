@@ -18,7 +18,6 @@ import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StopMode;
 import io.tamada.core.postgres.Upstream;
-import io.tamada.core.wal.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -211,8 +210,8 @@ final class BootstrapRules {
                                     RuleId.BOOTSTRAP_FAILED.message() + ": " + reason)),
                     Plans.NO_DELAY);
         }
-        if (directory instanceof DataDirectory.Interrupted(String operation)
-                && (seen.config().remote() == null || operation.equals("rewind"))) {
+        if (directory instanceof DataDirectory.Interrupted(String operation, _)
+                && (seen.config().remote() == null || directory.isHalfRewound())) {
             return awaitsLeader(
                     seen,
                     ("the data directory contains an interrupted %s; if a backup was"
@@ -277,7 +276,7 @@ final class BootstrapRules {
         if (view.leader() != null) {
             overtaken = view.leader().name() + " is already the leader of a cluster with this name";
         } else if (seen.config().remote() == null
-                && directory instanceof DataDirectory.Interrupted(String operation)) {
+                && directory instanceof DataDirectory.Interrupted(String operation, _)) {
             overtaken = "the data directory contains an interrupted " + operation;
         }
         if (overtaken != null) {
@@ -344,9 +343,7 @@ final class BootstrapRules {
     private static Decision copyLeader(
             Observation seen, ClusterView view, DataDirectory directory) {
         Member leader = view.leaderMember();
-        boolean halfRewound =
-                directory instanceof DataDirectory.Interrupted(String operation)
-                        && operation.equals("rewind");
+        boolean halfRewound = directory.isHalfRewound();
         RemoteSource remote = seen.config().remote();
         Upstream followed = Upstream.of(remote);
         if (view.leader() == null && halfRewound && remote != null && followed != null) {
@@ -358,18 +355,21 @@ final class BootstrapRules {
             return copyWithoutLeader(seen, view);
         }
         if (leader == null || leader.state() != MemberState.RUNNING || !leader.role().isLeading()) {
-            return awaitsLeader(seen, "");
+            return awaitsLeader(seen, halfRewound ? "a rewind was interrupted" : "");
         }
         Upstream upstream = Upstream.ofConnUrl(leader.connUrl());
         if (upstream == null) {
             return awaitsLeader(seen, "the leader's conn_url is invalid: " + leader.connUrl());
         }
+        Decision requested = halfRewound ? ServerRequestRules.standby(seen, view) : null;
+        if (requested != null) {
+            return requested;
+        }
         if (halfRewound && RejoinRules.areRewindsExhausted(seen, leader)) {
-            // While the leader is on the timeline of a restore, only that restore requires a
-            // rewind.
-            Timeline restored = view.restore().minimumTimeline();
+            // The operator who has confirmed a restore has agreed to discard the earlier data.
             boolean isRolledBack =
-                    restored.isAfter(Timeline.FIRST) && restored.equals(leader.timeline());
+                    directory instanceof DataDirectory.Interrupted interrupted
+                            && view.restore().excludes(interrupted.origin());
             Decision spent =
                     isRolledBack || seen.config().postgres().removeDataDirectoryOnRewindFailure()
                             ? ClonePlan.replace(seen, view, leader, RuleId.RECLONE_DIVERGED, "")
@@ -382,11 +382,11 @@ final class BootstrapRules {
             var left = Plans.backOffLeft(seen, failed);
             if (!left.isZero()) {
                 return new Decision(
-                                RuleId.CLONE_FROM_LEADER,
+                                halfRewound ? RuleId.REWIND_NEEDED : RuleId.CLONE_FROM_LEADER,
                                 "the last attempt failed: " + failed.reason(),
                                 Plans.alive(seen),
                                 Plans.shorter(left, Plans.loopWait(seen)))
-                        .rejoining(seen, RejoinStep.RECLONE);
+                        .rejoining(seen, halfRewound ? RejoinStep.REWIND : RejoinStep.RECLONE);
             }
         }
         if (halfRewound) {

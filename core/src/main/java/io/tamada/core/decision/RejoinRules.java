@@ -307,11 +307,11 @@ final class RejoinRules {
                 : StandbyRules.steady(
                                 seen,
                                 RuleId.REWIND_SPENT,
-                                lastFailure(seen)
-                                        + "; retrying every minute. To re-clone this member,"
-                                        + " set remove_data_directory_on_rewind_failure, or"
-                                        + " move the data directory away (mv DATA_DIR"
-                                        + " DATA_DIR.old)")
+                                ("%s; retrying every minute. To re-clone this member, which discards the"
+                                                + " commits that only it has, run tamada node reinit --member %s."
+                                                + " To keep its files, move the data directory away instead"
+                                                + " (mv DATA_DIR DATA_DIR.old)")
+                                        .formatted(lastFailure(seen), seen.self().name()))
                         .rejoining(seen, RejoinStep.STOPPED);
     }
 

@@ -4,7 +4,6 @@ import io.tamada.core.order.ServerRequest;
 import io.tamada.core.order.ServerRequestSlot.ServerRequestResult;
 import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.postgres.ControlData;
-import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.LocalPostgres;
 import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
@@ -118,7 +117,7 @@ public record ServerRequestProgress(
                 if (postgres.isPrimary()) {
                     yield new ServerRequestResult.Failed("I am the leader, can not reinitialize");
                 }
-                if (!(postgres.directory() instanceof DataDirectory.Ready)
+                if (!postgres.directory().holdsData()
                         && !(postgres.task() instanceof ServerTask.Running)) {
                     // There is no data to replace, so the bootstrap rules make the copy.
                     yield failed == null

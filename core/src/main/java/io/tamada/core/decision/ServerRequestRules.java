@@ -83,7 +83,7 @@ final class ServerRequestRules {
             Observation seen, ClusterView view, boolean fromLeader) {
         Member leader = view.leaderMember();
         if (leader == null
-                || !(seen.postgres().directory() instanceof DataDirectory.Ready)
+                || !seen.postgres().directory().holdsData()
                 || !(view.initialization() instanceof Initialization.Done)) {
             // While a cluster is being bootstrapped, it is unknown whose data the copy would
             // contain.

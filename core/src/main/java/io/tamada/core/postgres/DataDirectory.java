@@ -1,5 +1,8 @@
 package io.tamada.core.postgres;
 
+import io.tamada.core.wal.Timeline;
+import org.jspecify.annotations.Nullable;
+
 /// What the agent finds at the path of the data directory.
 public sealed interface DataDirectory {
 
@@ -8,10 +11,21 @@ public sealed interface DataDirectory {
         return switch (this) {
             case Empty _ -> "it is empty or does not exist";
             case Unusable(String reason) -> reason;
-            case Interrupted(String operation) ->
+            case Interrupted(String operation, _) ->
                     "it contains the result of an interrupted operation (" + operation + ")";
             case Ready _ -> "it contains a PostgreSQL instance";
         };
+    }
+
+    /// Whether a rewind was interrupted. Unlike an interrupted clone, it leaves data that the agent
+    /// may not discard without permission.
+    default boolean isHalfRewound() {
+        return this instanceof Interrupted(String operation, _) && operation.equals("rewind");
+    }
+
+    /// Whether a new copy would replace data of this member.
+    default boolean holdsData() {
+        return this instanceof Ready || isHalfRewound();
     }
 
     /// The directory is empty or does not exist.
@@ -23,7 +37,13 @@ public sealed interface DataDirectory {
 
     /// A clone or a rewind was interrupted. The server is never started or elected, and only
     /// another clone or rewind may continue. The marker is stored outside the directory.
-    record Interrupted(String operation) implements DataDirectory {
+    ///
+    /// @param origin the timeline that the data had before a rewind; null if it is not known.
+    record Interrupted(String operation, @Nullable Timeline origin) implements DataDirectory {
+
+        public Interrupted(String operation) {
+            this(operation, null);
+        }
 
         /// An in-place restore is replacing the files, and only that restore may continue.
         public static final Interrupted RESTORE = new Interrupted("restore");

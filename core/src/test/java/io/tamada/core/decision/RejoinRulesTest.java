@@ -557,7 +557,9 @@ class RejoinRulesTest {
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));
         Decision spent = scene.operation(justFailed(TaskKind.REWIND, 3)).decide();
         assertThat(spent.rule()).isEqualTo(RuleId.REWIND_SPENT);
-        assertThat(spent.because()).startsWith("no luck").contains("mv DATA_DIR");
+        assertThat(spent.because())
+                .startsWith("no luck")
+                .contains("tamada node reinit --member a.", "mv DATA_DIR");
         assertThat(commands(spent)).isEmpty();
         assertThat(commands(scene.operation(failed(TaskKind.REWIND, 3)).decide()))
                 .containsExactly(new PostgresCommand.Rewind(B, AT_B));

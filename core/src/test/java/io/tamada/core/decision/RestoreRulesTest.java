@@ -51,6 +51,13 @@ class RestoreRulesTest {
             member(B, MemberState.STOPPED, MemberRole.REPLICA, 1);
     private static final FailoverRequest FAILOVER = new FailoverRequest(null, "a", null, null, 3);
 
+    private static Scene halfRewoundFrom(int origin) {
+        return rejoining()
+                .config(config().usePgRewind())
+                .directory(new DataDirectory.Interrupted("rewind", timeline(origin)))
+                .operation(failed(ServerTask.TaskKind.REWIND, 3));
+    }
+
     /// A standby that is far ahead on the abandoned timeline, after the restored leader has died.
     private static Scene abandoned() {
         return Scene.leaderless()
@@ -171,11 +178,20 @@ class RestoreRulesTest {
                         RuleId.RECLONE_DIVERGED),
                 argumentSet(
                         "also if they have changed files",
-                        rejoining()
-                                .config(config().usePgRewind())
-                                .directory(new DataDirectory.Interrupted("rewind"))
-                                .operation(failed(ServerTask.TaskKind.REWIND, 3)),
+                        halfRewoundFrom(1),
                         RuleId.RECLONE_DIVERGED),
+                argumentSet(
+                        "also if the leader has begun another timeline since the restore",
+                        halfRewoundFrom(1)
+                                .history(historyTo(3))
+                                .members(
+                                        replica(A),
+                                        member(B, MemberState.RUNNING, MemberRole.PRIMARY, 3)),
+                        RuleId.RECLONE_DIVERGED),
+                argumentSet(
+                        "half-rewound data from after the restore is kept",
+                        halfRewoundFrom(2),
+                        RuleId.REWIND_NEEDED),
                 argumentSet(
                         "other diverged data is kept",
                         rejoining().restore(RestoreBarrier.NONE),

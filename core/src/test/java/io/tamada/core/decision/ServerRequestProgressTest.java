@@ -127,6 +127,17 @@ class ServerRequestProgressTest {
     }
 
     @Test
+    void aHalfRewoundDirectoryDoesNotEndTheRequestBeforeTheCopy() {
+        serverRequests.submit(new ServerRequest.Reinitialize(false), NOW);
+        LocalPostgres halfRewound =
+                new LocalPostgres(
+                        new DataDirectory.Interrupted("rewind"),
+                        down(),
+                        failed(ServerTask.TaskKind.REWIND, 3));
+        assertThat(stage(halfRewound)).isEqualTo(RequestStage.STOPPED);
+    }
+
+    @Test
     void anotherOrderWaitsItsTurn() {
         assertThat(serverRequests.submit(new ServerRequest.Restart(null), NOW)).isNotNull();
         assertThat(serverRequests.submit(new ServerRequest.Reinitialize(false), NOW)).isNull();

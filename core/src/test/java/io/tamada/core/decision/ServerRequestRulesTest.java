@@ -18,6 +18,7 @@ import io.tamada.core.decision.ServerRequestProgress.RequestStage;
 import io.tamada.core.order.ServerRequest;
 import io.tamada.core.order.ServerRequestSlot.Ticket;
 import io.tamada.core.postgres.ControlState;
+import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.StopMode;
 import java.time.Duration;
@@ -148,6 +149,16 @@ class ServerRequestRulesTest {
         assertThat(commands(copies)).containsExactly(new PostgresCommand.WipeAndClone(B, AT_B));
         assertThat(reinitializing(true).process(down()).rebuilding(C).decide().rule())
                 .isEqualTo(RuleId.RECLONE_WAITS);
+    }
+
+    @Test
+    void aHalfRewoundDirectoryIsReplacedOnRequest() {
+        Scene requested =
+                reinitializing(true)
+                        .process(down())
+                        .directory(new DataDirectory.Interrupted("rewind"));
+        assertThat(commands(requested.decide()))
+                .containsExactly(new PostgresCommand.WipeAndClone(B, AT_B));
     }
 
     /// Whoever creates a cluster leads before it is known which one it is.

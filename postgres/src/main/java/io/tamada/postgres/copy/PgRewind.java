@@ -161,7 +161,11 @@ public final class PgRewind {
         if (!continued) {
             new ArchiveBacklog(instance, "archive").archive(operation);
         }
-        state.markRewind(timeline, halfRewound);
+        Timeline origin =
+                directory instanceof DataDirectory.Ready data
+                        ? data.control().newestTimeline()
+                        : state.rewindOrigin();
+        state.markRewind(origin, timeline, halfRewound);
         state.noFollower();
         boolean wasStandby = DurableFiles.remove(standby);
         operation.progress("running pg_rewind against " + source);

@@ -246,7 +246,8 @@ public final class DirectoryWatch {
         }
         if (mark != null) {
             control = null;
-            return new DataDirectory.Interrupted(mark.operation());
+            return new DataDirectory.Interrupted(
+                    mark.operation(), mark == Mark.REWIND ? state.rewindOrigin() : null);
         }
         Path directory = settings.dataDirectory();
         boolean isServing = latest instanceof DataDirectory.Ready && serverRuns.getAsBoolean();

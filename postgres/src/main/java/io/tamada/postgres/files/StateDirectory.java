@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The agent's own records about a data directory, kept beside it: base backups and rewinds copy
@@ -36,6 +38,8 @@ public final class StateDirectory {
     private static final String UNFINISHED = "This operation on the data directory has not ended.";
     private static final String CHANGED =
             "This operation on the data directory has changed files and has not ended.";
+
+    private static final Pattern REWIND_ORIGIN = Pattern.compile("(?m)^origin=([1-9]\\d{0,8})$");
 
     private final Path directory;
 
@@ -102,15 +106,25 @@ public final class StateDirectory {
 
     /// A rewind to this timeline begins.
     ///
+    /// @param origin the timeline that the data had before the first attempt; null if not known.
     /// @param hasChangedFiles whether one before it has changed files and has not ended. If that
     ///     was one to another timeline, none is named from now on.
-    public void markRewind(Timeline timeline, boolean hasChangedFiles) throws IOException {
+    public void markRewind(@Nullable Timeline origin, Timeline timeline, boolean hasChangedFiles)
+            throws IOException {
         boolean mixed = hasChangedFiles && !isRewindTo(timeline);
         DurableFiles.replace(
                 markFile(Mark.REWIND),
                 (hasChangedFiles ? CHANGED : UNFINISHED)
                         + (mixed ? "\n" : "\ntimeline=" + timeline + "\n")
+                        + (origin == null ? "" : "origin=" + origin + "\n")
                         + boot());
+    }
+
+    /// Returns the timeline that the data had before the rewind that is marked, if it is recorded.
+    public @Nullable Timeline rewindOrigin() throws IOException {
+        String text = DurableFiles.readOrNull(markFile(Mark.REWIND));
+        Matcher origin = REWIND_ORIGIN.matcher(text == null ? "" : text);
+        return origin.find() ? new Timeline(Integer.parseInt(origin.group(1))) : null;
     }
 
     /// What tells whether the machine has been rebooted since, and has lost what was not on
