@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -105,7 +106,7 @@ public final class MembershipCommand extends DcsCommand {
         unreachable.removeAll(reported.keySet());
         StringBuilder text = new StringBuilder();
         if (part == null) {
-            text.append(nodes(reported.firstEntry().getValue(), unreachable));
+            text.append(nodes(mostRecent(reported), unreachable));
         }
         text.append(plans(reported));
         removable.forEach(name -> text.append(EtcdVotes.unreachableLine(name)).append('\n'));
@@ -113,6 +114,20 @@ public final class MembershipCommand extends DcsCommand {
         for (String name : withoutReport) {
             warn(name + " does not answer, or is not a node with managed etcd");
         }
+    }
+
+    /// The node that changes the membership sees each change first. The others can be ten seconds
+    /// behind it.
+    static JsonNode mostRecent(SortedMap<String, JsonNode> reported) {
+        return reported.values().stream()
+                .filter(MembershipCommand::plansForAll)
+                .findFirst()
+                .orElse(reported.firstEntry().getValue());
+    }
+
+    private static boolean plansForAll(JsonNode membership) {
+        JsonNode rule = membership.path("rule");
+        return rule.isObject() && !MembershipRule.isOfOneNode(rule.path("code").asString(""));
     }
 
     private static String notes(JsonNode node, Set<String> unreachable) {
@@ -164,9 +179,8 @@ public final class MembershipCommand extends DcsCommand {
     private static String plans(Map<String, JsonNode> reported) {
         StringBuilder text = new StringBuilder();
         reported.forEach((name, membership) -> {
-            JsonNode rule = membership.path("rule");
-            if (rule.isObject() && !MembershipRule.isOfOneNode(rule.path("code").asString(""))) {
-                add(text, name, rule);
+            if (plansForAll(membership)) {
+                add(text, name, membership.path("rule"));
             }
         });
         if (text.isEmpty()) {
