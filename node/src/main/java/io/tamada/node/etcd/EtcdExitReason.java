@@ -14,7 +14,16 @@ final class EtcdExitReason {
 
     private EtcdExitReason() {}
 
+    /// A removed member exits by itself, and logs only a warning.
+    static boolean isRemoval(List<String> printed) {
+        return printed.stream()
+                .anyMatch(line -> line.contains("data-dir used by this member must be removed"));
+    }
+
     static String of(List<String> printed) {
+        if (isRemoval(printed)) {
+            return "its member has been removed from the etcd cluster";
+        }
         for (String line : printed.reversed()) {
             String reason = reason(line);
             if (!reason.isEmpty()) {

@@ -382,6 +382,11 @@ public final class SupervisedEtcd implements LocalEtcd, SupervisedProgram, AutoC
         return EtcdExitReason.of(printed);
     }
 
+    @Override
+    public boolean isExpectedExit(List<String> printed) {
+        return EtcdExitReason.isRemoval(printed);
+    }
+
     /// Stops the supervision and leaves etcd running.
     @Override
     public void close() {

@@ -44,4 +44,11 @@ public interface SupervisedProgram {
     default String reason(List<String> printed) {
         return printed.getLast().strip();
     }
+
+    /// Returns whether the process has exited in the course of normal operation.
+    ///
+    /// @param printed as for [#reason].
+    default boolean isExpectedExit(List<String> printed) {
+        return false;
+    }
 }

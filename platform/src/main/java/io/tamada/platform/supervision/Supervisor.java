@@ -234,13 +234,19 @@ public final class Supervisor implements AutoCloseable {
 
     private void hasEnded(SupervisedProcess ended) {
         String words;
+        boolean isExpected = false;
         try {
             List<String> printed = output.lastLines();
             words = printed.isEmpty() ? "the process produced no output" : program.reason(printed);
+            isExpected = !printed.isEmpty() && program.isExpectedExit(printed);
         } catch (IOException unreadable) {
             words = "the output of the process cannot be read: " + file;
         }
-        LOG.warn("{} exited unexpectedly: {}", name, words);
+        if (isExpected) {
+            LOG.info("{} has exited: {}", name, words);
+        } else {
+            LOG.warn("{} exited unexpectedly: {}", name, words);
+        }
         synchronized (this) {
             process = null;
             lastError = words;
