@@ -12,12 +12,17 @@ final class EtcdExitReason {
 
     private static final Set<String> SEVERE = Set.of("fatal", "panic", "error", "dpanic");
 
+    /// A removed member exits with the first message, or with the second if it has received a
+    /// request in the meantime.
+    private static final List<String> REMOVAL =
+            List.of(
+                    "data-dir used by this member must be removed",
+                    "failed to find local ID in cluster members");
+
     private EtcdExitReason() {}
 
-    /// A removed member exits by itself, and logs only a warning.
     static boolean isRemoval(List<String> printed) {
-        return printed.stream()
-                .anyMatch(line -> line.contains("data-dir used by this member must be removed"));
+        return printed.stream().anyMatch(line -> REMOVAL.stream().anyMatch(line::contains));
     }
 
     static String of(List<String> printed) {

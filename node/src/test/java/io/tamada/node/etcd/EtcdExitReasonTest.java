@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdExitReasonTest {
 
     private static final String LAST_LINE = "{\"level\":\"info\",\"msg\":\"stopped remote peer\"}";
 
-    @Test
-    void aRemovedMemberHasNotBeenKilled() {
+    @ParameterizedTest
+    @CsvSource({
+        "warn, data-dir used by this member must be removed",
+        "panic, failed to find local ID in cluster members"
+    })
+    void aRemovedMemberHasNotFailed(String level, String message) {
         List<String> printed =
-                List.of(
-                        "{\"level\":\"warn\",\"msg\":\"data-dir used by this member must be removed\"}",
-                        LAST_LINE);
+                List.of("{\"level\":\"%s\",\"msg\":\"%s\"}".formatted(level, message), LAST_LINE);
         assertThat(EtcdExitReason.isRemoval(printed)).isTrue();
         assertThat(EtcdExitReason.of(printed)).contains("removed from the etcd cluster");
     }
