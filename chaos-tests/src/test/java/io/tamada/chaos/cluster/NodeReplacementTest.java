@@ -62,6 +62,7 @@ class NodeReplacementTest {
                 .anyMatch(line -> line.contains("db2 was removed from the cluster"));
         assertThat(nodes.start(2).exitWithin(TIMEOUT)).isEqualTo(2);
         assertThat(nodes.agent(2).output()).contains("This node has left its cluster");
+        assertThat(nodes.tamada(2, "doctor").output()).contains("this node has left its cluster");
         nodes.awaitMembership(1, "db1 voter", "db3 voter", "db4 voter");
         assertThat(nodes.tamada(1, "doctor").output()).doesNotContain("db2", TestMachines.host(2));
         assertThat(nodes.succeed(1, "events", "--cluster")).contains("db2 has left the cluster");

@@ -6,13 +6,22 @@ import io.tamada.core.member.Member;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.api.Diagnosis;
 import io.tamada.node.AgentExitRecord;
+import io.tamada.node.DepartureFiles;
 
-/// Reports the error with which the agent of this node has exited, unless it runs again.
+/// Reports why the agent of this node does not run: the node has left its cluster, or the agent has
+/// exited with an error.
 final class AgentExitCheck {
 
     private AgentExitCheck() {}
 
     static void run(Diagnosis diagnosis, AgentSettings agent, MemberApi api) {
+        if (DepartureFiles.of(agent).whyNotStart() != null) {
+            diagnosis.warn(
+                    "agent on this node",
+                    "this node has left its cluster, so the other checks may use outdated addresses",
+                    "run tamada doctor on a node of the cluster instead");
+            return;
+        }
         AgentExitRecord.FailedExit exit = AgentExitRecord.read(agent);
         if (exit == null) {
             return;
