@@ -33,28 +33,34 @@ gpgkey=$url/tamada.asc
 REPO
 }
 
+# A client or a cache may still have an earlier InRelease or repomd.xml. The indexes are therefore named by their checksums,
+# and the earlier ones are kept. They are written to an empty directory first, so that nothing else is signed.
 index_apt() (
-    suite=dists/stable
-    rm -rf "apt/$suite"
-    mkdir -p apt/pool/main
+    suite=$(mktemp -d "$work/suite.XXXXXX")
+    mkdir -p apt/pool/main apt/dists/stable
     cd apt || exit
     for architecture in amd64 arm64; do
-        index=$suite/main/binary-$architecture/Packages
-        mkdir -p "${index%/*}"
-        apt-ftparchive --arch $architecture -o APT::FTPArchive::MD5=false -o APT::FTPArchive::SHA1=false packages pool >"$index"
-        gzip -9n --keep "$index"
+        directory=$suite/main/binary-$architecture
+        mkdir -p "$directory/by-hash/SHA256" "$directory/by-hash/SHA512"
+        apt-ftparchive --arch $architecture -o APT::FTPArchive::MD5=false -o APT::FTPArchive::SHA1=false packages pool >"$directory/Packages"
+        gzip -9n --keep "$directory/Packages"
+        for bits in 256 512; do
+            cp "$directory/Packages.gz" "$directory/by-hash/SHA$bits/$("sha${bits}sum" <"$directory/Packages.gz" | cut -d' ' -f1)"
+        done
     done
     field=APT::FTPArchive::Release
     apt-ftparchive -o $field::Origin=Tamada -o $field::Label=Tamada -o $field::Suite=stable -o $field::Codename=stable \
-        -o $field::Components=main -o "$field::Architectures=amd64 arm64" release $suite >"$work/Release"
-    sign --clearsign <"$work/Release" >$suite/InRelease
+        -o $field::Components=main -o "$field::Architectures=amd64 arm64" -o $field::Acquire-By-Hash=yes release "$suite" >"$work/Release"
+    sign --clearsign <"$work/Release" >"$suite/InRelease"
+    cp -R --remove-destination "$suite"/* dists/stable
 )
 
 index_rpm() {
     for repository in rpm/x86_64 rpm/aarch64; do
-        rm -rf $repository/repodata $repository/.repodata
+        index=$(mktemp -d "$work/index.XXXXXX")
         mkdir -p $repository
-        createrepo_c --quiet --no-database --general-compress-type gz $repository
-        sign --detach-sign <$repository/repodata/repomd.xml >$repository/repodata/repomd.xml.asc
+        createrepo_c --quiet --no-database --general-compress-type gz --outputdir "$index" $repository
+        sign --detach-sign <"$index/repodata/repomd.xml" >"$index/repodata/repomd.xml.asc"
+        cp -R --remove-destination "$index/repodata" $repository
     done
 }

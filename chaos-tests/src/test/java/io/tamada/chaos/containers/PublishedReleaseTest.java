@@ -56,6 +56,7 @@ class PublishedReleaseTest {
                 test -z "$(ls www)"
                 small/packaging/release 0.0.2 $options --output www
                 grep created: www/charts/index.yaml >first-release-date
+                sha256sum www/apt/dists/*/*/*/by-hash/*/* www/rpm/*/repodata/*-* >first-indexes
                 git -C small grep --quiet tamada:0.0.2 v0.0.2 -- docs/README.md
                 "$checkout/packaging/upload" "$PWD/www" $options "$checkout/target/packages"
                 """);
@@ -109,8 +110,10 @@ class PublishedReleaseTest {
                 "apt/dists/stable/InRelease",
                 text -> text.replace("Label: Tamada", "Label: Changed"),
                 () -> assertThat(machine.run(update)).contains("is not signed", "exit 100"));
+        String index = "apt/dists/stable/main/binary-amd64/";
+        String checksum = shell("sha512sum <www/" + index + "Packages.gz | cut -c-128");
         whileChanged(
-                "apt/dists/stable/main/binary-amd64/Packages.gz",
+                index + "by-hash/SHA512/" + checksum,
                 PublishedReleaseTest::changeLastByte,
                 () -> assertThat(machine.run(update)).contains("Hash Sum mismatch", "exit 100"));
         machine.run(APT + "update --error-on=any");
@@ -186,6 +189,12 @@ class PublishedReleaseTest {
         shell("helm repo add tamada $url/charts && helm pull tamada/tamada --version " + EARLIER);
         assertThat(shell("helm pull tamada/tamada && helm template tamada-" + version + ".tgz"))
                 .contains("image: \"registry.example.com/tamada:" + version + "\"");
+    }
+
+    /// A cache may still serve the `InRelease` or the `repomd.xml` that names them.
+    @Test
+    void theIndexesOfTheEarlierReleaseAreKept() {
+        assertThat(shell("sha256sum --check first-indexes")).contains("by-hash", "primary.xml");
     }
 
     @Test
