@@ -72,6 +72,8 @@ public final class BareMachine implements AutoCloseable {
                                 "--hostname",
                                 host,
                                 "--cap-add=SYS_ADMIN",
+                                // The default profile of AppArmor forbids mount.
+                                "--security-opt=apparmor=unconfined",
                                 "--cgroupns=private",
                                 "--tmpfs=/run",
                                 sharesWith == null
