@@ -137,7 +137,8 @@ final class NodeProcedures {
         String command =
                 "tamada shrink --yes --to %d --keep %s".formatted(pools ? 1 : 0, kept.name);
         BooleanSupplier isAlone = () -> SoakOperator.json(kept, "tamada list").size() == 1;
-        if (operator.interrupts(kept, command)) {
+        // The operator must not wait for the nodes that have left.
+        if (operator.interrupts(kept, command, () -> {})) {
             operator.endOperations();
             if (!isAlone.getAsBoolean()) {
                 operator.recover(false);

@@ -25,7 +25,8 @@ final class SoakLab implements AutoCloseable {
             "postgresql etcd-server etcd-client haproxy pgbouncer pgbackrest iproute2 procps"
                     + " python3-psycopg";
 
-    /// The applications' machine, whose own PostgreSQL is the source of the imports.
+    /// The applications' machine, whose own PostgreSQL is the source of the imports. It runs
+    /// [#FIRST_MAJOR], because a database cannot be imported into an earlier version.
     final SoakMachine client;
 
     final SoakLog log;
@@ -54,10 +55,15 @@ final class SoakLab implements AutoCloseable {
         client.run(
                 """
                 set -e; chown postgres: /mnt/backup; systemctl disable --now etcd haproxy pgbouncer
-                cd /etc/postgresql/*/main; echo 'host all all all scram-sha-256' >>pg_hba.conf
-                printf "listen_addresses = '*'\\nwal_level = logical\\n" >>postgresql.conf
-                systemctl restart postgresql\
-                """);
+                systemctl stop 'postgresql@*'; install -d -o postgres /source; cd /source
+                runuser -u postgres -- %1$s/bin/initdb --encoding UTF8 --locale C.UTF-8 .
+                echo 'host all all all scram-sha-256' >>pg_hba.conf
+                systemd-run --uid postgres %1$s/bin/postgres -D /source -h '*' -k /var/run/postgresql \
+                    -c wal_level=logical -c ssl=on -c ssl_cert_file=/etc/ssl/certs/ssl-cert-snakeoil.pem \
+                    -c ssl_key_file=/etc/ssl/private/ssl-cert-snakeoil.key\
+                """
+                        .formatted(firstPostgres));
+        client.bare.await("pg_isready", "accepting");
     }
 
     /// Boots a machine with the package. It has never had its name or its address before.

@@ -75,6 +75,11 @@ final class SoakOperator {
 
     /// Runs a command, perhaps with a failure, and returns whether it has failed because of that.
     boolean interrupts(SoakMachine desk, String command) {
+        return interrupts(desk, command, () -> recover(false));
+    }
+
+    /// @param afterSuccess is run if the command has succeeded although a machine has failed.
+    boolean interrupts(SoakMachine desk, String command, Runnable afterSuccess) {
         lab.log.announce("  %s$ %s".formatted(desk, command));
         if (random.nextDouble() >= faultRate) {
             desk.run(command);
@@ -90,7 +95,7 @@ final class SoakOperator {
         ShellResult result = desk.record(command, process);
         assertThat(result.output()).doesNotContain("\tat io.tamada");
         if (result.succeeded()) {
-            recover(false);
+            afterSuccess.run();
         } else {
             assertThat(hasEnded).as("%s has failed by itself: %s", command, result).isFalse();
         }
