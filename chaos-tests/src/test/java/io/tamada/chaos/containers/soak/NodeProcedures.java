@@ -86,23 +86,28 @@ final class NodeProcedures {
 
     private void join(String printsCommand) {
         SoakMachine machine = lab.newMachine();
-        String command =
-                operator.anyNode()
-                        .run(printsCommand)
-                        .lines()
-                        .filter(it -> it.contains("tamada setup"))
-                        .findFirst()
-                        .orElseThrow()
-                        .strip();
+        String command = joinCommand(printsCommand);
         List<SoakMachine> probed = new ArrayList<>(lab.nodes);
         probed.add(machine);
         application.probe(probed);
         if (operator.interrupts(machine, command + " --yes")
                 && !machine.look("systemctl is-enabled tamada").succeeded()) {
             operator.anyNode().bare.await("tamada list", "Leader +. running");
-            machine.run(command + " --yes --overwrite");
+            // A token is valid only once.
+            machine.run(joinCommand(printsCommand) + " --yes --overwrite");
         }
         lab.nodes.add(machine);
+    }
+
+    private String joinCommand(String printsCommand) {
+        SoakMachine desk = operator.anyNode();
+        desk.bare.await(printsCommand, "tamada setup");
+        return desk.run(printsCommand)
+                .lines()
+                .filter(it -> it.contains("tamada setup"))
+                .findFirst()
+                .orElseThrow()
+                .strip();
     }
 
     void removeNode() {
@@ -155,7 +160,6 @@ final class NodeProcedures {
                         "tamada expand ha --synchronous quorum --yes --no-wait --names "
                                 + lab.nextTwoNames());
         while (lab.nodes.size() < 3) {
-            operator.anyNode().bare.await("tamada expand join-command", "tamada setup");
             join("tamada expand join-command");
         }
         reconnect();
