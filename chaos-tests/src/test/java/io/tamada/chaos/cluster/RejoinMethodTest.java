@@ -3,6 +3,9 @@ package io.tamada.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tamada.chaos.Thorough;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,29 @@ class RejoinMethodTest {
                 .contains("F882")
                 .contains("R571")
                 .contains("has already been removed");
+
+        theAdviceReplacesAHalfRewoundDirectory(cluster, standby);
+    }
+
+    private static void theAdviceReplacesAHalfRewoundDirectory(TestCluster cluster, TestNode member)
+            throws IOException {
+        member.killHard();
+        Path marker = Path.of(member.dataDirectory() + ".tamada", "rewind.unfinished");
+        Files.writeString(
+                marker,
+                "This operation on the data directory has changed files and has not ended.\n");
+        member.start();
+        String advice = "node reinit --member " + member.name();
+        Await.until(
+                "the advice to re-clone " + member,
+                BACK,
+                () -> rejoin(member).path("reason").asString("").contains("tamada " + advice),
+                () -> member.rest("/patroni").body());
+
+        cluster.tamada("node", "reinit", "--member", member.name(), "--yes");
+
+        cluster.awaitOnePrimaryAndStreaming(3, BACK);
+        assertThat(marker).doesNotExist();
     }
 
     @Test

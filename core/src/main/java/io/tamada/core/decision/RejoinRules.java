@@ -310,7 +310,8 @@ final class RejoinRules {
                                 ("%s; retrying every minute. To re-clone this member, which discards the"
                                                 + " commits that only it has, run tamada node reinit --member %s."
                                                 + " To keep its files, move the data directory away instead"
-                                                + " (mv DATA_DIR DATA_DIR.old)")
+                                                + " (mv DATA_DIR DATA_DIR.old). To re-clone automatically in this case,"
+                                                + " set remove_data_directory_on_rewind_failure")
                                         .formatted(lastFailure(seen), seen.self().name()))
                         .rejoining(seen, RejoinStep.STOPPED);
     }
