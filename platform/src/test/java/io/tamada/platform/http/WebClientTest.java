@@ -11,6 +11,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.FutureTask;
@@ -78,6 +80,30 @@ class WebClientTest {
 
         assertThatThrownBy(() -> WebClient.DEFAULT.send(get, AMPLE))
                 .hasMessage("its answer is incomplete");
+    }
+
+    @Test
+    void theKernelProbesAServerThatHasNotResponded() throws Exception {
+        var response = new FutureTask<>(() -> WebClient.DEFAULT.send(get, AMPLE));
+        Thread.ofPlatform().daemon().start(response);
+        try (Socket client = server.accept()) {
+            assertThat(client.getInputStream().read()).isEqualTo('G');
+            // This acknowledges the request, so that no retransmission timer is running.
+            client.getOutputStream().write(EMPTY.charAt(0));
+
+            // The timer 02 is that of keepalives, and counts down in hundredths of a second.
+            String ports = ":%04X \\w+:%04X ".formatted(client.getPort(), server.getLocalPort());
+            assertThat(Files.readString(Path.of("/proc/net/tcp")) + ipv6Connections())
+                    .containsPattern(ports + "01 \\S+ 02:00000[01]");
+
+            client.getOutputStream().write(EMPTY.substring(1).getBytes(StandardCharsets.UTF_8));
+            assertThat(response.get().status()).isEqualTo(204);
+        }
+    }
+
+    private static String ipv6Connections() throws IOException {
+        Path table = Path.of("/proc/net/tcp6");
+        return Files.exists(table) ? Files.readString(table) : "";
     }
 
     @Test
