@@ -90,13 +90,18 @@ final class NodeProcedures {
         List<SoakMachine> probed = new ArrayList<>(lab.nodes);
         probed.add(machine);
         application.probe(probed);
-        if (operator.interrupts(machine, command + " --yes")
+        // An expansion may wait for the next node, so the operator must not wait for its end yet.
+        if (operator.interrupts(machine, command + " --yes", this::awaitLeader)
                 && !machine.look("systemctl is-enabled tamada").succeeded()) {
-            operator.anyNode().bare.await("tamada list", "Leader +. running");
+            awaitLeader();
             // A token is valid only once.
             machine.run(joinCommand(printsCommand) + " --yes --overwrite");
         }
         lab.nodes.add(machine);
+    }
+
+    private void awaitLeader() {
+        operator.anyNode().bare.await("tamada list", "Leader +. running");
     }
 
     private String joinCommand(String printsCommand) {
@@ -116,7 +121,7 @@ final class NodeProcedures {
         // The operator must not wait for the node that leaves.
         lab.nodes.remove(leaving);
         if (operator.interrupts(leaving, command)) {
-            operator.anyNode().bare.await("tamada list", "Leader +. running");
+            awaitLeader();
             leaving.bare.await(command + " && echo removed", "removed\n$");
         }
         assertThat(operator.anyNode().run("tamada list; tamada node list"))
