@@ -94,6 +94,10 @@ static void strike(void)
     vigil_millis = wanted < VIGIL_SHORTEST_MILLIS  ? VIGIL_SHORTEST_MILLIS
                    : wanted > VIGIL_LONGEST_MILLIS ? VIGIL_LONGEST_MILLIS
                                                    : (int) wanted;
+    /* A server can start and commit between two scans, so its first file triggers a scan. */
+    if (left == 0) {
+        instance_watch_starts();
+    }
 }
 
 /*

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/inotify.h>
 #include <sys/syscall.h>
 #include <sys/types.h>
 #include <unistd.h>
@@ -31,6 +32,7 @@ struct directory_entry { /* linux_dirent64, see getdents64(2) */
 
 static const char *data_directory;
 static int proc = -1;
+static int starts = -1;
 
 /* The pids of this look and of the one before, both ascending as /proc lists them. */
 static pid_t seen[2][REMEMBERED];
@@ -40,6 +42,7 @@ static int current;
 int instance_open(const char *path)
 {
     data_directory = path;
+    starts = inotify_init1(IN_NONBLOCK | IN_CLOEXEC);
     proc = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return proc < 0 ? -1 : 0;
 }
@@ -139,6 +142,25 @@ int instance_signal(int signal_number, uint64_t *fresh)
             }
         }
     }
+}
+
+int instance_start_descriptor(void)
+{
+    return starts;
+}
+
+void instance_clear_starts(void)
+{
+    static char events[4096] __attribute__((aligned(8)));
+    if (read(starts, events, sizeof events) < 0) {
+        errno = 0;
+    }
+}
+
+void instance_watch_starts(void)
+{
+    /* Not IN_CREATE: a kill at that moment leaves an empty lock file, which blocks later starts. */
+    inotify_add_watch(starts, data_directory, IN_CLOSE_WRITE);
 }
 
 int instance_is_removed(void)

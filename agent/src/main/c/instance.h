@@ -19,7 +19,21 @@ int instance_open(const char *data_directory);
  */
 int instance_signal(int signal_number, uint64_t *fresh);
 
-/* Whether the data directory is gone. This alone may ask a disk: only for when no process is left. */
+/*
+ * Returns a descriptor that becomes readable when a file is written in the watched data directory,
+ * or -1 if the kernel has refused one. A postmaster writes postmaster.pid before it listens.
+ */
+int instance_start_descriptor(void);
+
+/* Discards the events that have made that descriptor readable. */
+void instance_clear_starts(void);
+
+/* The next two functions may access a disk, so call them only when no process is left. */
+
+/* Watches the directory that has the data directory's path now. A failure is ignored. */
+void instance_watch_starts(void);
+
+/* Whether the data directory is gone. */
 int instance_is_removed(void);
 
 #endif

@@ -32,7 +32,8 @@
 
 #define TIMER 0
 #define LISTENER 1
-#define FIRST_CONNECTION 2
+#define STARTS 2
+#define FIRST_CONNECTION 3
 
 static struct pollfd polled[FIRST_CONNECTION + CONNECTIONS];
 static struct {
@@ -176,6 +177,9 @@ static void stand_guard(void)
                 expirations = 0;
             }
         }
+        if (polled[STARTS].revents != 0) {
+            instance_clear_starts();
+        }
         if (polled[LISTENER].revents != 0) {
             welcome();
         }
@@ -207,6 +211,7 @@ int main(int count, char **arguments)
     if (polled[TIMER].fd < 0) {
         startup_fail("timerfd");
     }
+    polled[STARTS].fd = instance_start_descriptor();
     polled[LISTENER].fd = startup_listen();
     startup_write_pid();
     startup_ignore_signals();

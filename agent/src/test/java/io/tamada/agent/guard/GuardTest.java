@@ -118,6 +118,8 @@ class GuardTest {
             agent.arm(guarded.in(0), guarded.in(0));
             guarded.awaitEnd();
             guarded.node.await(p -> p.isDown());
+            // Without the watch, only a start that happens to be slow fails.
+            GuardedNode.await("the watch on the data directory", guarded::isDataDirectoryWatched);
             assertThat(guarded.node.run(new PostgresCommand.StartAsPrimary()))
                     .isInstanceOf(ServerTask.Failed.class);
             guarded.awaitEnd();

@@ -9,6 +9,7 @@ import io.tamada.platform.os.PosixKill;
 import io.tamada.postgres.TestInstance;
 import io.tamada.postgres.server.InstanceProcesses;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /// A primary with the real guard beside it. Commands go to the node, deadlines to the guard.
 final class GuardedNode implements AutoCloseable {
@@ -66,6 +68,21 @@ final class GuardedNode implements AutoCloseable {
 
     long guardPid() throws IOException {
         return Long.parseLong(Files.readString(place().resolve("pid.1")).strip());
+    }
+
+    /// Whether the guard has an inotify watch on the data directory.
+    boolean isDataDirectoryWatched() {
+        try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + guardPid(), "fdinfo"))) {
+            Object inode = Files.getAttribute(node.settings.dataDirectory(), "unix:ino");
+            for (Path descriptor : descriptors.toList()) {
+                if (Files.readString(descriptor).contains(" ino:%x ".formatted(inode))) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     boolean isGuardAlive(long pid) {
