@@ -2,6 +2,7 @@ package io.tamada.platform.http;
 
 import io.tamada.core.net.HostPort;
 import io.tamada.platform.http.IdleConnections.OpenConnection;
+import io.tamada.platform.os.TcpKeepAlive;
 import io.tamada.platform.runtime.Deadline;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /// Connects to a server, directly or through a proxy, and sends requests before one deadline.
@@ -33,8 +33,6 @@ final class HttpTransfer {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
     private static final int OK = 200;
-    private static final int KEEPALIVE_INTERVAL_SECONDS = 5;
-    private static final int KEEPALIVE_PROBES = 5;
 
     private final WebClient client;
     private final Deadline deadline;
@@ -181,21 +179,13 @@ final class HttpTransfer {
             var resolved = new InetSocketAddress(address.host(), address.port());
             plain.connect(resolved, connectMillis());
             plain.setTcpNoDelay(true);
-            enableKeepAlive(plain);
+            TcpKeepAlive.enable(plain);
             register(plain);
         } catch (UnknownHostException _) {
             throw new UnknownHostException("unknown host " + address.host());
         } catch (IOException failure) {
             throw connectFailure(failure);
         }
-    }
-
-    /// A request may have a timeout of minutes, and a machine that fails closes no connection.
-    private static void enableKeepAlive(Socket plain) throws IOException {
-        plain.setKeepAlive(true);
-        plain.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_INTERVAL_SECONDS);
-        plain.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_INTERVAL_SECONDS);
-        plain.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
     }
 
     private synchronized void register(Socket connected) throws SocketTimeoutException {

@@ -1,10 +1,10 @@
 package io.tamada.postgres.server;
 
+import io.tamada.platform.os.TcpKeepAlive;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import javax.net.SocketFactory;
-import jdk.net.ExtendedSocketOptions;
 
 /// Creates sockets that notice a failed machine within half a minute, however long a query takes.
 /// The driver creates this class by name, and connects the socket itself.
@@ -13,9 +13,7 @@ public final class KeepAliveSockets extends SocketFactory {
     @Override
     public Socket createSocket() throws IOException {
         var socket = new Socket();
-        socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, 10);
-        socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, 5);
-        socket.setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, 4);
+        TcpKeepAlive.enable(socket);
         return socket;
     }
 
