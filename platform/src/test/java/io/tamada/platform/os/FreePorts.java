@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
 
 /// Reserves TCP ports for servers that a test starts later, or stops and starts again.
 ///
@@ -43,19 +44,18 @@ public final class FreePorts {
 
     /// Reserves 100 consecutive ports, and returns the first. Blocks do not overlap, so the
     /// reservation of that port covers the others.
-    public static synchronized int block() {
-        for (int tries = 0; tries < MAX_TRIES; tries++) {
-            int first = FIRST_BLOCK + BLOCK_SIZE * ThreadLocalRandom.current().nextInt(BLOCKS);
-            if (reserve(first)) {
-                return first;
-            }
-        }
-        throw new IllegalStateException("found no free block of ports in " + MAX_TRIES + " tries");
+    public static int block() {
+        return consecutive(
+                1, () -> FIRST_BLOCK + BLOCK_SIZE * ThreadLocalRandom.current().nextInt(BLOCKS));
     }
 
-    private static synchronized int consecutive(int count) {
+    private static int consecutive(int count) {
+        return consecutive(count, () -> ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST));
+    }
+
+    private static synchronized int consecutive(int count, IntSupplier candidates) {
         for (int tries = 0; tries < MAX_TRIES; tries++) {
-            int first = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
+            int first = candidates.getAsInt();
             int reserved = 0;
             while (reserved < count && reserve(first + reserved)) {
                 reserved++;
