@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,15 @@ class ExampleApplicationTest {
 
     private String log() {
         return compose.run("logs", "--no-log-prefix", "app");
+    }
+
+    /// Returns the logs of the nodes and the application's errors, in the order of their times.
+    private String history() {
+        return compose.run("logs", "--timestamps", "--no-color")
+                .lines()
+                .filter(line -> !line.contains("acknowledged "))
+                .sorted(Comparator.comparing(line -> line.substring(line.indexOf('|') + 1)))
+                .collect(Collectors.joining("\n"));
     }
 
     private void publish(String text) throws IOException {
@@ -96,7 +107,7 @@ class ExampleApplicationTest {
         }
         tamada("node1", "switchover --force");
         awaitOrders("shop_web_b");
-        assertThat(log()).doesNotContain("failed");
+        assertThat(log()).as(this::history).doesNotContain("failed");
 
         // A container that is recreated with the new secret keeps the derived password.
         compose.useClusterSecret(tamada("node1", "rotate show secret").strip());
@@ -110,7 +121,7 @@ class ExampleApplicationTest {
         int before = log().length();
         tamada(leader, "rotate api");
         awaitOrders("shop_web_b");
-        assertThat(log().substring(before)).doesNotContain("failed");
+        assertThat(log().substring(before)).as(this::history).doesNotContain("failed");
         List<String> acknowledged =
                 log().lines()
                         .filter(line -> line.startsWith("acknowledged"))
