@@ -73,7 +73,7 @@ final class GuardedNode implements AutoCloseable {
     /// Whether the guard has an inotify watch on the data directory.
     boolean isDataDirectoryWatched() {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + guardPid(), "fdinfo"))) {
-            Object inode = Files.getAttribute(node.settings.dataDirectory(), "unix:ino");
+            long inode = (Long) Files.getAttribute(node.settings.dataDirectory(), "unix:ino");
             for (Path descriptor : descriptors.toList()) {
                 if (Files.readString(descriptor).contains(" ino:%x ".formatted(inode))) {
                     return true;
