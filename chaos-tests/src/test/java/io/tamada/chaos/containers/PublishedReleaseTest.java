@@ -212,16 +212,18 @@ class PublishedReleaseTest {
                 #!/bin/sh
                 echo >>calls && [ "$(wc -l <calls)" -le "$LIMIT" ] && PATH=${PATH#*:} exec rclone "$@"
                 """);
-        // The first two calls of rclone precede the upload.
+        // The first two calls of rclone precede the upload. The sixth uploads SHA256SUMS, and the
+        // seventh its signature.
         shell(
                 """
                 chmod +x failing/rclone
                 upload() { small/packaging/upload "$PWD/interrupted" $options small/target/packages; }
-                for limit in 3 4 5; do
+                for limit in 3 4 5 6 7; do
                     rm -rf interrupted calls
                     if (export LIMIT=$limit PATH="$PWD/failing:$PATH" && upload); then exit 1; fi
                     upload
                     (cd interrupted && gpg --verify SHA256SUMS.asc SHA256SUMS && sha256sum --check SHA256SUMS)
+                    test -z "$(find interrupted -name 'SHA256SUMS.*.asc')"
                 done
                 """);
     }
