@@ -1,6 +1,7 @@
 package io.tamada.dcs.grpc;
 
 import io.grpc.Status;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,13 @@ final class EtcdErrors {
                     // The member has just started, and does not know the capabilities of the others
                     // yet.
                     "etcdserver: not capable", CallAttempt.CallFailure.UNAVAILABLE);
+
+    /// The beginnings of gRPC's texts for a request that was in progress when etcd shut down.
+    private static final List<String> CLOSING =
+            List.of(
+                    "Received unexpected EOS",
+                    "Abrupt GOAWAY",
+                    "HTTP status code 200 missing content-type");
 
     static CallAttempt.CallFailure kindOf(Status status) {
         String text = text(status);
@@ -82,6 +90,9 @@ final class EtcdErrors {
         if (inner != null
                 && (text.startsWith("io exception") || text.startsWith("Failed to read message"))) {
             return oneLine(inner);
+        }
+        if (CLOSING.stream().anyMatch(oneLine(text)::startsWith)) {
+            return "the server has closed the connection";
         }
         return text.isEmpty() ? status.getCode().name() : oneLine(text);
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdErrorsTest {
 
@@ -40,6 +42,18 @@ class EtcdErrorsTest {
                 .isEqualTo(CallAttempt.CallFailure.REJECTED);
         assertThat(kind(Status.Code.UNAUTHENTICATED, "invalid auth token"))
                 .isEqualTo(CallAttempt.CallFailure.TOKEN_REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Received unexpected EOS on empty DATA frame from server",
+                "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR",
+                "HTTP status code 200\nmissing content-type in response headers\ntrailers: Metadata()"
+            })
+    void aShutdownOfEtcdIsDescribedWithoutTheDetailsOfTheProtocol(String text) {
+        assertThat(EtcdErrors.describe(Status.INTERNAL.withDescription(text)))
+                .isEqualTo("the server has closed the connection");
     }
 
     private static String told(String reason) {
