@@ -27,7 +27,7 @@ final class FailsafeSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void aPrimaryOutlivesEveryOutageOfTheStore(long seed) {
-        primaryNeverStops(seed, FaultKind.ETCD_DOWN);
+        primaryNeverStops(seed, FaultKind.ETCD_DOWN, RuleId.FAILSAFE_ASKS);
     }
 
     /// The primary alone loses etcd: its key runs out there, before the eyes of the others. At
@@ -35,21 +35,28 @@ final class FailsafeSimulationTest {
     @ParameterizedTest
     @MethodSource("manySeeds")
     void aPrimaryOutlivesItsKey(long seed) {
-        primaryNeverStops(seed, FaultKind.CUT_FROM_ETCD);
+        primaryNeverStops(seed, FaultKind.CUT_FROM_ETCD, RuleId.FAILSAFE_ASKS);
+    }
+
+    /// Reads succeed while renewals do not, for so long that the leader lock expires.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void aPrimaryOutlivesUnconfirmedRenewals(long seed) {
+        primaryNeverStops(seed, FaultKind.ETCD_SLOW, RuleId.RACE_PRIMARY_CONTINUES);
     }
 
     static LongStream manySeeds() {
         return LongStream.rangeClosed(1, Boolean.getBoolean("tamada.thorough") ? 40 : 15);
     }
 
-    private static void primaryNeverStops(long seed, FaultKind fault) {
+    private static void primaryNeverStops(long seed, FaultKind fault, RuleId reached) {
         Simulation.Result result =
                 Simulation.runWith(seed, options -> options.failsafe().only(fault));
         assertThat(result.violation()).as(() -> SimMain.describe(result)).isNull();
         assertThat(result.report().faultCount()).isPositive();
         assertThat(result.report().promotions).isEqualTo(1);
         assertThat(result.report().rules.keySet())
-                .contains(RuleId.FAILSAFE_ASKS)
+                .contains(reached)
                 .doesNotContain(ENDS_OF_A_PRIMARY);
         assertThat(result.report().lostToFailover).isZero();
     }

@@ -255,8 +255,13 @@ final class Faults {
             case ETCD_SLOW -> {
                 int etcd = world.network().etcd();
                 long extra = upTo(ttl() / 4);
-                world.network().slow(node.index(), etcd, extra);
-                world.network().slow(etcd, node.index(), upTo(ttl() / 8));
+                long back = upTo(ttl() / 8);
+                if (world.options().cluster().failsafe() && extra < back) {
+                    world.network().loseKeepAlives(node.index());
+                } else {
+                    world.network().slow(node.index(), etcd, extra);
+                    world.network().slow(etcd, node.index(), back);
+                }
                 later(upTo(4 * ttl()), () -> world.network().heal(node.index(), etcd));
             }
         }

@@ -27,6 +27,7 @@ final class SimEtcdKv implements EtcdKv {
     private static final long LATE_TTLS = 3;
     private static final long NO_LEADER_RETRY = 50 * MILLI;
     private static final long NO_LEADER_TIMEOUT = 4 * SECOND;
+    private static final String KEEPALIVE = "keepalive";
 
     private static final class Box<T> {
         @Nullable KvResult<T> reply;
@@ -89,7 +90,7 @@ final class SimEtcdKv implements EtcdKv {
     public KvResult<LeaseRenewal> leaseKeepAliveOnce(long leaseId, Duration timeout) {
         SimEtcd etcd = world.etcd();
         return call(
-                "keepalive",
+                KEEPALIVE,
                 timeout,
                 () -> {
                     SimEtcd.Deposed deposed = etcd.deposed();
@@ -107,7 +108,8 @@ final class SimEtcdKv implements EtcdKv {
         long token = process.beginWait();
         int etcd = world.network().etcd();
         long there = world.network().delayNanos(node.index(), etcd);
-        if (there != SimNetwork.LOST) {
+        boolean isDropped = what.equals(KEEPALIVE) && world.network().losesKeepAlives(node.index());
+        if (there != SimNetwork.LOST && !isDropped) {
             long late = happens(world.weather().requestLate()) ? lateness() : 0;
             world.scheduler()
                     .after(

@@ -17,6 +17,7 @@ final class SimNetwork {
     private final SplittableRandom random;
     private final boolean[][] cut;
     private final long[][] extraNanos;
+    private final boolean[] losesKeepAlives;
     private final long baseNanos;
     private final int etcd;
 
@@ -26,6 +27,7 @@ final class SimNetwork {
         this.etcd = nodes;
         this.cut = new boolean[nodes + 1][nodes + 1];
         this.extraNanos = new long[nodes + 1][nodes + 1];
+        this.losesKeepAlives = new boolean[nodes + 1];
     }
 
     int etcd() {
@@ -57,7 +59,20 @@ final class SimNetwork {
         extraNanos[from][to] = extra;
     }
 
+    /// A member of etcd forwards a keepalive to its leader on a connection of its own, which can
+    /// fail while all other requests succeed.
+    void loseKeepAlives(int node) {
+        losesKeepAlives[node] = true;
+    }
+
+    boolean losesKeepAlives(int node) {
+        return losesKeepAlives[node];
+    }
+
     void heal(int a, int b) {
+        if (b == etcd) {
+            losesKeepAlives[a] = false;
+        }
         cut[a][b] = false;
         cut[b][a] = false;
         extraNanos[a][b] = 0;

@@ -1,6 +1,7 @@
 package io.tamada.core.decision;
 
 import io.tamada.core.member.Member;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the decision of one HA loop cycle. It takes an [Observation] and returns the matching
 /// rule, its plan, and the facts to remember. The function is pure: the same observation always
@@ -42,6 +43,12 @@ public final class Decider {
             case Situation.Following following -> StandbyRules.decide(seen, following);
             case Situation.Leaderless leaderless -> LeaderlessRules.decide(seen, leaderless);
         };
+    }
+
+    /// Returns the failsafe round that replaces the decision's request for the leader lock if the
+    /// DCS does not confirm it, or null if there is none.
+    public static Action.@Nullable AskFailsafe fallback(Observation seen, Decision decision) {
+        return FailsafePlans.fallback(seen, decision);
     }
 
     /// Returns the record that this member would publish now.

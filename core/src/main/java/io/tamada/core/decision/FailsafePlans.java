@@ -34,9 +34,27 @@ final class FailsafePlans {
         boolean due =
                 since == null
                         || Plans.passed(seen, since, DurationFraction.half(Plans.loopWait(seen)));
-        if (!due || !isPossible(seen)) {
-            return null;
-        }
+        return due && isPossible(seen) ? request(seen) : null;
+    }
+
+    /// Returns the round to run if the DCS has answered the read, but then leaves the plan's
+    /// request for the leader lock unconfirmed. Returns null unless the plan keeps a primary
+    /// running, because the acknowledgements would delay its successor.
+    static Action.@Nullable AskFailsafe fallback(Observation seen, Decision decision) {
+        boolean keepsPrimary =
+                switch (Situation.of(seen)) {
+                    case Situation.Leading _, Situation.Leaderless _ ->
+                            decision.plan().stream().noneMatch(FailsafePlans::stopsServer);
+                    default -> false;
+                };
+        return keepsPrimary && isPossible(seen) ? request(seen) : null;
+    }
+
+    private static boolean stopsServer(Action action) {
+        return action instanceof Action.Instance(PostgresCommand.Stop _);
+    }
+
+    private static Action.AskFailsafe request(Observation seen) {
         SortedMap<String, String> others = new TreeMap<>(seen.knowledge().voters());
         others.remove(seen.self().name().value());
         return new Action.AskFailsafe(

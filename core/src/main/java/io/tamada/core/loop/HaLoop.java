@@ -193,7 +193,8 @@ public final class HaLoop {
                         new PlanRunner.Context(
                                 seen.view() == null ? ClusterView.EMPTY : seen.view(),
                                 seen.timing(),
-                                seen.config().ttl()));
+                                seen.config().ttl(),
+                                Decider.fallback(seen, decision)));
         if (failure != null && failure.raceLost()) {
             ports.journal().raceLost(failure.reason());
         } else if (failure != null) {

@@ -88,7 +88,12 @@ final class PlanRunner {
     ///
     /// @param configuredTtl the `ttl` as it is configured, which a Patroni agent may use however
     ///     short it is.
-    record Context(ClusterView view, LeaseTiming timing, Duration configuredTtl) {}
+    /// @param fallback the failsafe round that follows an unconfirmed request for the leader lock.
+    record Context(
+            ClusterView view,
+            LeaseTiming timing,
+            Duration configuredTtl,
+            Action.@Nullable AskFailsafe fallback) {}
 
     /// The step of a plan that failed, and the reason.
     ///
@@ -272,12 +277,8 @@ final class PlanRunner {
                 failsafe.writing(urls, seen);
                 yield written(store.writeFailsafe(urls, seen, timeout));
             }
-            case Action.AskFailsafe(var call, var others) -> {
-                Duration left = timeout(context.timing(), 1);
-                if (failsafe.requestAcknowledgements(
-                        call, others, context.timing(), context.configuredTtl(), left)) {
-                    fence.extended(postgres.observe());
-                }
+            case Action.AskFailsafe round -> {
+                askFailsafe(round, context, timeout(context.timing(), 1));
                 yield null;
             }
             case Action.Instance(PostgresCommand command) -> instance(command);
@@ -301,6 +302,22 @@ final class PlanRunner {
                 yield null;
             }
         };
+    }
+
+    private void askFailsafe(Action.AskFailsafe round, Context context, Duration timeout) {
+        if (failsafe.requestAcknowledgements(
+                round.call(), round.others(), context.timing(), context.configuredTtl(), timeout)) {
+            fence.extended(postgres.observe());
+        }
+    }
+
+    /// The round gets only a share of the remaining time, so that a member that is down leaves time
+    /// for another renewal.
+    private void fallBack(Context context) {
+        Action.AskFailsafe round = context.fallback();
+        if (round != null && deadline.covers(time.now())) {
+            askFailsafe(round, context, timeout(context.timing()));
+        }
     }
 
     private @Nullable String takeOver(Context context, Duration timeout) {
@@ -430,6 +447,7 @@ final class PlanRunner {
             }
             case RenewResult.Unknown(String reason) -> {
                 unconfirmedRenewals++;
+                fallBack(context);
                 yield reason;
             }
         };
@@ -445,7 +463,10 @@ final class PlanRunner {
                 raceLost = true;
                 yield reason;
             }
-            case AcquireResult.Unknown(String reason) -> reason;
+            case AcquireResult.Unknown(String reason) -> {
+                fallBack(context);
+                yield reason;
+            }
         };
     }
 

@@ -240,6 +240,43 @@ class FailsafeLoopTest {
     }
 
     @Test
+    void aRoundReplacesAnUnconfirmedRenewalOrAcquisitionWhileReadsSucceed() {
+        lead();
+        knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
+        store.renewal = new RenewResult.Unknown("no answer");
+        for (int second = 10; second <= 60; second += 10) {
+            shows(second < 30 ? A : null);
+            assertThat(tickAt(second))
+                    .isEqualTo(second < 30 ? RuleId.LEADER_STEADY : RuleId.RACE_PRIMARY_CONTINUES);
+            assertThat(writableAt(second + 29)).isTrue();
+            assertThat(writableAt(second + 30)).isFalse();
+        }
+        assertThat(postgres.submitted).isEmpty();
+    }
+
+    @Test
+    void noRoundFollowsARenewalThatShowsTheLossOfTheLock() {
+        lead();
+        knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
+        store.renewal = new RenewResult.Lost("the leader is b");
+        tickAt(10);
+        assertThat(knowledge.asked).isEmpty();
+        assertThat(writableAt(10)).isFalse();
+    }
+
+    @Test
+    void aPrimaryThatIsBeingStoppedDoesNotDelayItsSuccessorWithARound() {
+        lead();
+        knowledge.answers = List.of(B_CONSENTS, new FailsafeResponse.Missing("c", "no answer"));
+        store.renewal = new RenewResult.Unknown("no answer");
+        tickAt(10);
+        knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
+        assertThat(tickAt(20)).isEqualTo(RuleId.LEADER_TOO_LATE);
+        assertThat(knowledge.asked).hasSize(1);
+        assertThat(writableAt(30)).isFalse();
+    }
+
+    @Test
     void oneThatPromisesLessShortensTheDeadlineForAll() {
         lead();
         isSilent();

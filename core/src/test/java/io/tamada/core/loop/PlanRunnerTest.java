@@ -98,7 +98,7 @@ class PlanRunnerTest {
 
     private PlanRunner.StepFailure run(ClusterView view, LeaseTiming timing, Action... plan) {
         PlanRunner.StepFailure failure =
-                runner.run(List.of(plan), new PlanRunner.Context(view, timing, timing.ttl()));
+                runner.run(List.of(plan), new PlanRunner.Context(view, timing, timing.ttl(), null));
         return failure == null ? NONE : failure;
     }
 
