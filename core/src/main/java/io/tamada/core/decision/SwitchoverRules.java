@@ -23,6 +23,7 @@ import io.tamada.core.switchover.SwitchoverCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for a switchover or failover that was requested through the `failover` key.
@@ -310,7 +311,6 @@ final class SwitchoverRules {
     /// normal leader race decides.
     static @Nullable Decision race(Observation seen, ClusterView view, ServerStatus status) {
         FailoverRequest request = due(seen, view);
-        boolean isSwitchover = request != null && request.leader() != null;
         boolean doubted =
                 seen.knowledge().suspicion().since() != null
                         || view.initialization() instanceof Initialization.Absent;
@@ -360,14 +360,14 @@ final class SwitchoverRules {
             }
         }
         long lackedBytes = view.status().optime().bytesSince(status.position());
-        if (isSwitchover && lackedBytes > 0) {
-            // The leader stopped only after its connected standbys had received all WAL, so one of
-            // them gets the first chance.
+        if (lackedBytes > 0) {
+            // A running leader stops for either kind of request only after its connected standbys
+            // have received all WAL, so one of them gets the first chance.
             return awaits(
                     seen,
                     request,
                     "it lacks the last %d bytes of WAL that %s wrote"
-                            .formatted(lackedBytes, request.leader()));
+                            .formatted(lackedBytes, Objects.toString(request.leader(), "the leader")));
         }
         if (seen.config().pause()) {
             return null;

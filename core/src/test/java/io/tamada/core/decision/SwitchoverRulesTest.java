@@ -269,6 +269,8 @@ class SwitchoverRulesTest {
         assertThat(behind.decide().rule()).isEqualTo(RuleId.REQUESTED_AWAITED);
         assertThat(behind.decide().because())
                 .contains("it lacks the last 100 bytes of WAL that c wrote");
+        assertThat(behind.failover(request(null, "b")).decide().because())
+                .contains("it lacks the last 100 bytes of WAL that the leader wrote");
         assertThat(behind.leaderlessSince(ago(30)).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
     }
