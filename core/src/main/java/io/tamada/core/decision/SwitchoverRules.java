@@ -367,7 +367,8 @@ final class SwitchoverRules {
                     seen,
                     request,
                     "it lacks the last %d bytes of WAL that %s wrote"
-                            .formatted(lackedBytes, Objects.toString(request.leader(), "the leader")));
+                            .formatted(
+                                    lackedBytes, Objects.toString(request.leader(), "the leader")));
         }
         if (seen.config().pause()) {
             return null;
