@@ -24,23 +24,29 @@ public final class Sql {
     }
 
     static Connection connect(String host, int port, int timeoutSeconds) throws SQLException {
+        // TLS is used only if the server requires it.
+        return connect(host, port, timeoutSeconds, "allow");
+    }
+
+    private static Connection connect(String host, int port, int timeoutSeconds, String sslMode)
+            throws SQLException {
         Properties how = new Properties();
         how.setProperty("user", "postgres");
         how.setProperty("password", PASSWORD);
         how.setProperty("connectTimeout", Integer.toString(timeoutSeconds));
         how.setProperty("loginTimeout", Integer.toString(timeoutSeconds));
         how.setProperty("socketTimeout", Integer.toString(timeoutSeconds));
-        // TLS is used only if the server requires it.
-        how.setProperty("sslmode", "allow");
+        how.setProperty("sslmode", sslMode);
         how.setProperty("gssEncMode", "disable");
         how.setProperty("ApplicationName", "ledger");
         return DriverManager.getConnection(
                 "jdbc:postgresql://" + host + ":" + port + "/postgres", how);
     }
 
-    /// With no more patience and no less than a client has that was told of no timeout.
+    /// Connects with the driver's defaults. With `sslmode=allow`, the driver would repeat a failed
+    /// attempt with TLS, and so wait twice.
     public static Connection connectWithoutTimeout(int port) throws SQLException {
-        return connect(port, 0);
+        return connect("127.0.0.1", port, 0, "prefer");
     }
 
     /// The first column of every row.
