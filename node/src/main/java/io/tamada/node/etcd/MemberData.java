@@ -17,6 +17,10 @@ final class MemberData {
     /// The database that etcd creates before its write-ahead log has only a few pages.
     private static final long MAX_INITIAL_SIZE = 1 << 20;
 
+    /// From etcd 3.5 on, the file of that database is extended to 16 MB in advance. Only the number
+    /// of pages in use then shows that it is empty.
+    private static final long MAX_INITIAL_PAGES = 16;
+
     private final Path directory;
     private final Path data;
 
@@ -40,14 +44,18 @@ final class MemberData {
             }
             // A snapshot or a large database without a WAL indicates damage, not a first start.
             Path snapshots = data.resolve("member").resolve("snap");
-            Path database = snapshots.resolve("db");
-            return has(snapshots, ".snap")
-                            || (Files.exists(database) && Files.size(database) > MAX_INITIAL_SIZE)
+            return has(snapshots, ".snap") || hasGrown(snapshots.resolve("db"))
                     ? DataState.UNUSABLE
                     : DataState.EMPTY;
         } catch (IOException failure) {
             return DataState.UNUSABLE;
         }
+    }
+
+    private static boolean hasGrown(Path database) throws IOException {
+        return Files.exists(database)
+                && Files.size(database) > MAX_INITIAL_SIZE
+                && BoltFile.pagesInUse(database) > MAX_INITIAL_PAGES;
     }
 
     private static boolean has(Path directory, String suffix) throws IOException {

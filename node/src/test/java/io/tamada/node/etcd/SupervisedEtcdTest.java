@@ -10,6 +10,7 @@ import io.tamada.core.port.EtcdCluster.EtcdMemberStatus;
 import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.core.port.LocalEtcd.DataState;
+import io.tamada.core.port.LocalEtcd.Observed;
 import io.tamada.dcs.kv.Bytes;
 import io.tamada.dcs.kv.EtcdKv.RangeResult;
 import io.tamada.dcs.kv.KeyRange;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -60,6 +62,7 @@ final class SupervisedEtcdTest {
                     until(
                             () -> two.connection.cluster().addLearner(two.peerUrl(), TIMEOUT),
                             response -> response instanceof EtcdResult.Done);
+            failToJoin(two, added.members());
             two.etcd.join(two.address, added.members());
             EtcdMember second =
                     added.members().stream()
@@ -80,6 +83,19 @@ final class SupervisedEtcdTest {
             one.etcd.resume(one.address);
             assertThat(cluster(two)).isEqualTo(founded.clusterId());
         }
+    }
+
+    /// etcd refuses to start if a member has been removed since the list was read.
+    private static void failToJoin(TestMember member, List<EtcdMember> members) {
+        List<EtcdMember> outdated = new ArrayList<>(members);
+        outdated.add(
+                new EtcdMember(1, "removed", List.of("https://127.0.0.1:1"), List.of(), false));
+        member.etcd.join(member.address, outdated);
+        Observed failed =
+                until(
+                        () -> new EtcdResult.Done<>(member.etcd.observe()),
+                        response -> String.valueOf(response).contains("member count is unequal"));
+        assertThat(failed.disk()).isEqualTo(DataState.EMPTY);
     }
 
     @Test
