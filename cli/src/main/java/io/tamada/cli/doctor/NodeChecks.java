@@ -93,9 +93,11 @@ final class NodeChecks {
             return;
         }
         for (String name : votes.unreachable()) {
-            diagnosis.warn("node " + name, "is unreachable", EtcdVotes.remedy(name));
+            diagnosis.warn("node " + name, "is unreachable", votes.remedy(name));
         }
-        if (votes.twoNodes() && votes.voters() == 1) {
+        if (!votes.reachesMajority()) {
+            diagnosis.warn("votes", votes.text(), EtcdVotes.SLOW_OR_BLOCKED);
+        } else if (votes.twoNodes() && votes.voters() == 1) {
             diagnosis.warn(
                     "votes",
                     votes.text() + ": " + EtcdVotes.TWO_NODES,

@@ -40,7 +40,7 @@ public record VoteSettling(DcsSettings settings, Consumer<String> out) {
         EtcdVotes votes = EtcdVotes.of(etcd);
         if (!votes.unreachable().isEmpty()) {
             out.accept("Warning: a new node gets no etcd vote while another node is unreachable.");
-            votes.unreachable().forEach(name -> out.accept(EtcdVotes.unreachableLine(name)));
+            votes.unreachable().forEach(name -> out.accept(votes.unreachableLine(name)));
         } else if (votes.twoNodes() && votes.voters() == 1) {
             out.accept(
                     "Note: " + EtcdVotes.TWO_NODES + ". Add a third node for automatic failover.");

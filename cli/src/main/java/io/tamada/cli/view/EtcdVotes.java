@@ -28,6 +28,10 @@ public record EtcdVotes(
     public static final String MACHINE_RUNS =
             "its etcd member responds, so the machine is running; read the agent's log there, and start the agent if it is stopped";
 
+    /// The advice if too few members respond, although etcd has just had a quorum.
+    public static final String SLOW_OR_BLOCKED =
+            "etcd had a quorum a moment ago, so do not remove a node; check the load of the machines and the access to their etcd ports, and repeat this command";
+
     public EtcdVotes {
         unreachable = List.copyOf(unreachable);
     }
@@ -48,11 +52,19 @@ public record EtcdVotes(
     }
 
     /// Returns the advice for an unreachable node.
-    public static String remedy(String name) {
-        return "start it or, if it is permanently lost, run: tamada node remove " + name;
+    public String remedy(String name) {
+        return reachesMajority()
+                ? "start it or, if it is permanently lost, run: tamada node remove " + name
+                : SLOW_OR_BLOCKED;
     }
 
-    public static String unreachableLine(String name) {
+    /// The members were listed with the consent of a majority. If fewer of them respond afterwards,
+    /// a node that appears unreachable may well be running.
+    public boolean reachesMajority() {
+        return answering > voters / 2;
+    }
+
+    public String unreachableLine(String name) {
         return "The node %s is unreachable; %s".formatted(name, remedy(name));
     }
 

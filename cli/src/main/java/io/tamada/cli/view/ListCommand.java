@@ -151,6 +151,6 @@ public final class ListCommand extends DcsCommand {
         }
         return etcd.isMachineRunning(name)
                 ? "The agent of %s is absent; %s".formatted(name, EtcdVotes.MACHINE_RUNS)
-                : EtcdVotes.unreachableLine(name);
+                : EtcdVotes.of(etcd).unreachableLine(name);
     }
 }

@@ -109,7 +109,9 @@ public final class MembershipCommand extends DcsCommand {
             text.append(nodes(mostRecent(reported), unreachable));
         }
         text.append(plans(reported));
-        removable.forEach(name -> text.append(EtcdVotes.unreachableLine(name)).append('\n'));
+        if (votes != null) {
+            removable.forEach(name -> text.append(votes.unreachableLine(name)).append('\n'));
+        }
         print(output.write(new NodeListDocument(reported, unreachable), text.toString()));
         for (String name : withoutReport) {
             warn(name + " does not answer, or is not a node with managed etcd");

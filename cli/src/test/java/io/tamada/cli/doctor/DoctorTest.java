@@ -390,6 +390,14 @@ class DoctorTest {
     }
 
     @Test
+    void noRemovalIsAdvisedIfFewerMembersRespondThanHaveJustFormedAQuorum() {
+        new NodeChecks(diagnosis).votes(new EtcdVotes(3, 1, true, List.of("db1", "db2"), false));
+        assertThat(diagnosis.text())
+                .contains("1 of 3 voting etcd members are reachable", "do not remove a node")
+                .doesNotContain("tamada node remove", "if one more fails");
+    }
+
+    @Test
     void twoNodesAreToldWhatLosingThePrimaryRequires() {
         new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), true));
         assertThat(diagnosis.text()).startsWith("WARN").contains("tamada node recover-etcd");
