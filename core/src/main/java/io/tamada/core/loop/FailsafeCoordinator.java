@@ -142,6 +142,11 @@ final class FailsafeCoordinator {
         return true;
     }
 
+    /// Returns why the last round has failed, or null if it has not.
+    @Nullable String refusal() {
+        return refusal;
+    }
+
     /// Discards the acknowledgements, because this member is known to have lost or released the
     /// leader lock.
     void revoke() {

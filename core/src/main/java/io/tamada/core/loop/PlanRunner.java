@@ -3,6 +3,7 @@ package io.tamada.core.loop;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.decision.Action;
 import io.tamada.core.decision.DcsWriteState;
+import io.tamada.core.decision.RuleId;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.lease.WriteDeadline;
@@ -278,7 +279,7 @@ final class PlanRunner {
                 yield written(store.writeFailsafe(urls, seen, timeout));
             }
             case Action.AskFailsafe round -> {
-                askFailsafe(round, context, timeout(context.timing(), 1));
+                boolean _ = askFailsafe(round, context, timeout(context.timing(), 1));
                 yield null;
             }
             case Action.Instance(PostgresCommand command) -> instance(command);
@@ -304,20 +305,35 @@ final class PlanRunner {
         };
     }
 
-    private void askFailsafe(Action.AskFailsafe round, Context context, Duration timeout) {
-        if (failsafe.requestAcknowledgements(
-                round.call(), round.others(), context.timing(), context.configuredTtl(), timeout)) {
+    /// @return whether every member has acknowledged this leader.
+    private boolean askFailsafe(Action.AskFailsafe round, Context context, Duration timeout) {
+        boolean acknowledged =
+                failsafe.requestAcknowledgements(
+                        round.call(),
+                        round.others(),
+                        context.timing(),
+                        context.configuredTtl(),
+                        timeout);
+        if (acknowledged) {
             fence.extended(postgres.observe());
         }
+        return acknowledged;
     }
 
     /// The round gets only a share of the remaining time, so that a member that is down leaves time
     /// for another renewal.
-    private void fallBack(Context context) {
+    ///
+    /// @return the reason why the request has failed, together with the result of the round.
+    private String fallBack(Context context, String reason) {
         Action.AskFailsafe round = context.fallback();
-        if (round != null && deadline.covers(time.now())) {
-            askFailsafe(round, context, timeout(context.timing()));
+        if (round == null || !deadline.covers(time.now())) {
+            return reason;
         }
+        return askFailsafe(round, context, timeout(context.timing()))
+                ? "%s; every member has acknowledged this leader in failsafe mode, so do not stop any of them [%s]"
+                        .formatted(reason, RuleId.FAILSAFE_KEEPS.code())
+                : "%s; the failsafe round has failed too: %s [%s]"
+                        .formatted(reason, failsafe.refusal(), RuleId.FAILSAFE_ASKS.code());
     }
 
     private @Nullable String takeOver(Context context, Duration timeout) {
@@ -447,8 +463,7 @@ final class PlanRunner {
             }
             case RenewResult.Unknown(String reason) -> {
                 unconfirmedRenewals++;
-                fallBack(context);
-                yield reason;
+                yield fallBack(context, reason);
             }
         };
     }
@@ -463,10 +478,7 @@ final class PlanRunner {
                 raceLost = true;
                 yield reason;
             }
-            case AcquireResult.Unknown(String reason) -> {
-                fallBack(context);
-                yield reason;
-            }
+            case AcquireResult.Unknown(String reason) -> fallBack(context, reason);
         };
     }
 

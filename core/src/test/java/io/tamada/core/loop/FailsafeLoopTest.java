@@ -75,6 +75,7 @@ class FailsafeLoopTest {
     private final FakeOutage knowledge = new FakeOutage();
     private final WriteDeadline deadline = new WriteDeadline();
     private final List<RuleId> rules = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
     private Facts.ConfigBuilder settings = config().failsafeMode();
     private SortedMap<String, String> key = urls(A, B, C);
     private List<Member> members = List.of(primary(A), replica(B), replica(C));
@@ -126,7 +127,9 @@ class FailsafeLoopTest {
             public void fencing(@Nullable String missing) {}
 
             @Override
-            public void failed(Action action, String reason) {}
+            public void failed(Action action, String reason) {
+                failures.add(reason);
+            }
         };
     }
 
@@ -252,6 +255,7 @@ class FailsafeLoopTest {
             assertThat(writableAt(second + 30)).isFalse();
         }
         assertThat(postgres.submitted).isEmpty();
+        assertThat(failures.getFirst()).startsWith("no answer; ").endsWith("[S175]");
     }
 
     @Test
@@ -270,6 +274,7 @@ class FailsafeLoopTest {
         knowledge.answers = List.of(B_CONSENTS, new FailsafeResponse.Missing("c", "no answer"));
         store.renewal = new RenewResult.Unknown("no answer");
         tickAt(10);
+        assertThat(failures.getLast()).endsWith("c: no answer [S170]");
         knowledge.answers = List.of(B_CONSENTS, C_CONSENTS);
         assertThat(tickAt(20)).isEqualTo(RuleId.LEADER_TOO_LATE);
         assertThat(knowledge.asked).hasSize(1);
