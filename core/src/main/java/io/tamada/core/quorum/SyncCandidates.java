@@ -33,6 +33,9 @@ public final class SyncCandidates {
     /// A newcomer must be this much better than the bound that lets the present ones stay.
     private static final int HYSTERESIS = 2;
 
+    /// Every size of a WAL segment is a multiple of this one.
+    private static final long MIN_SEGMENT_BYTES = 1 << 20;
+
     private SyncCandidates() {}
 
     /// The measure of a standby is what a commit waits for.
@@ -167,10 +170,16 @@ public final class SyncCandidates {
     /// A standby that has more of a former timeline than its new primary connects to it all the
     /// same, and reports the position that it has there. PostgreSQL compares numbers only, and
     /// would take it for a confirmation of what the new primary has written since.
+    ///
+    /// A standby that replays a WAL switch reports the end of the segment at once, while the unused
+    /// remainder of that segment is still being sent.
     private static boolean isBeyondWhatWasSent(ReplicationConnection connection) {
         Lsn sent = connection.sent();
+        Lsn replayed = connection.replayed();
+        boolean mayHaveSwitched = replayed != null && replayed.value() % MIN_SEGMENT_BYTES == 0;
         return sent != null
-                && (isAfter(connection.flushed(), sent) || isAfter(connection.replayed(), sent));
+                && (isAfter(connection.flushed(), sent)
+                        || (isAfter(replayed, sent) && !mayHaveSwitched));
     }
 
     private static boolean isAfter(@Nullable Lsn position, Lsn other) {

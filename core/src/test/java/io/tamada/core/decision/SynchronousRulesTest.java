@@ -39,11 +39,14 @@ import io.tamada.core.postgres.ServerStatus;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.time.Monotonic;
+import io.tamada.core.wal.Lsn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SynchronousRulesTest {
 
@@ -248,6 +251,26 @@ class SynchronousRulesTest {
                                 published(0, "b"),
                                 SyncFacts.primary("\"b\"", connection("b", 5000, "catchup")));
         assertThat(seen.missingSince()).containsOnlyKeys("b");
+    }
+
+    /// The first row was observed on PostgreSQL 15 after `pg_switch_wal()`.
+    @ParameterizedTest
+    @CsvSource({
+        "0/3114000, 0/3074000, 0/4000000, false",
+        "0/3114000, 0/3074000, 0/3114008, true",
+        "0/3114000, 0/4000000, 0/4000000, true"
+    })
+    void onlyAWalSwitchLetsAStandbyReplayMoreThanItWasSent(
+            String sent, String flushed, String replayed, boolean isMissing) {
+        var standby =
+                streams("b", 0)
+                        .withSent(Lsn.parse(sent))
+                        .withFlushed(Lsn.parse(flushed))
+                        .withReplayed(Lsn.parse(replayed));
+        SynchronousMemory seen =
+                settled("\"b\"", 4000)
+                        .seen(A, published(0, "b"), SyncFacts.primary("\"b\"", standby));
+        assertThat(seen.missingSince().containsKey("b")).isEqualTo(isMissing);
     }
 
     @Test
