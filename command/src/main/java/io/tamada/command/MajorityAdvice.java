@@ -1,8 +1,13 @@
 package io.tamada.command;
 
 import io.tamada.config.AgentSettings;
+import io.tamada.core.cluster.ClusterRecord;
+import io.tamada.core.cluster.SyncState;
+import io.tamada.core.member.MemberName;
+import io.tamada.core.text.Quoting;
 import io.tamada.node.NodeVolume;
 import io.tamada.postgres.files.UnmanagedMarker;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Tells the operator of a node with managed etcd what to do when etcd does not answer.
@@ -32,9 +37,14 @@ public final class MajorityAdvice {
 
     /// Returns the advice as a clause, for the hints of `doctor`.
     public static String hint(@Nullable AgentSettings agent) {
-        return agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))
-                ? LONE_HINT
-                : HINT;
+        if (agent == null) {
+            return HINT;
+        }
+        if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
+            return LONE_HINT;
+        }
+        String roles = lastRoles(agent);
+        return roles == null ? HINT : HINT + "; when this node last reached etcd, " + roles;
     }
 
     /// Returns the message of the failure, followed by the advice if it applies.
@@ -47,8 +57,36 @@ public final class MajorityAdvice {
         if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
             return String.valueOf(failure.getMessage());
         }
+        if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
+            return failure.getMessage() + "\n" + LONE_TEXT;
+        }
+        String roles = lastRoles(agent);
         return failure.getMessage()
                 + "\n"
-                + (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)) ? LONE_TEXT : TEXT);
+                + TEXT
+                + (roles == null ? "" : "\nWhen this node last reached etcd, %s.".formatted(roles));
+    }
+
+    private static @Nullable String lastRoles(AgentSettings agent) {
+        ClusterRecord record = MembersWithoutDcs.recordOf(agent);
+        return record == null ? null : roles(record.leader(), record.leaderState().sync());
+    }
+
+    /// Names the members on which a recovery loses the fewest commits.
+    ///
+    /// @return null if no leader is known.
+    static @Nullable String roles(@Nullable MemberName leader, @Nullable SyncState sync) {
+        if (leader == null) {
+            return null;
+        }
+        List<String> standbys = sync != null && sync.isLeader(leader) ? sync.standbys() : List.of();
+        String names = String.join(", ", standbys);
+        String commits =
+                switch (standbys.size()) {
+                    case 0 -> "it had no synchronous standby";
+                    case 1 -> "its synchronous standby was " + names;
+                    default -> "its synchronous standbys were " + names;
+                };
+        return Quoting.printable("the leader was %s, and %s".formatted(leader, commits));
     }
 }

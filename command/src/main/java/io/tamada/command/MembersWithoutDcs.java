@@ -33,11 +33,7 @@ public final class MembersWithoutDcs {
             return null;
         }
         Map<String, String> urls = new TreeMap<>();
-        ClusterRecord record =
-                ClusterRecordFile.stored(
-                        InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()),
-                        agent.scope(),
-                        agent.name());
+        ClusterRecord record = recordOf(agent);
         if (record != null) {
             urls.putAll(record.members());
         }
@@ -45,6 +41,13 @@ public final class MembersWithoutDcs {
         List<Member> members = new ArrayList<>();
         urls.forEach((name, url) -> members.add(Member.at(new MemberName(name), url)));
         return members;
+    }
+
+    static @Nullable ClusterRecord recordOf(AgentSettings agent) {
+        return ClusterRecordFile.stored(
+                InstanceSettings.stateDirectoryOf(agent.postgresql().dataDirectory()),
+                agent.scope(),
+                agent.name());
     }
 
     /// Returns the known members for a command that has failed to read the DCS.

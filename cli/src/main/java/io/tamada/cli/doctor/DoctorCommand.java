@@ -107,7 +107,8 @@ public final class DoctorCommand extends DcsCommand {
         node.etcd(
                 settings.etcd3(),
                 managedEtcd,
-                agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)));
+                agent != null && NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent)),
+                votes != null);
         node.votes(votes);
         node.joins(etcd);
         ClusterView view =

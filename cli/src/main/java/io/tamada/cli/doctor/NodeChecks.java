@@ -62,12 +62,17 @@ final class NodeChecks {
 
     private boolean isOnlyEtcdMember;
 
+    private boolean hasQuorum;
+
     NodeChecks(Diagnosis diagnosis) {
         this.diagnosis = diagnosis;
     }
 
     /// Checks each endpoint separately, with linearizable reads.
-    void etcd(Etcd3Settings settings, boolean managed, boolean isOnlyMember) {
+    ///
+    /// @param listsMembers whether etcd has just listed its members, which requires a quorum.
+    void etcd(Etcd3Settings settings, boolean managed, boolean isOnlyMember, boolean listsMembers) {
+        hasQuorum = listsMembers;
         managedEtcd = managed;
         isOnlyEtcdMember = isOnlyMember;
         for (HostPort endpoint : settings.hosts()) {
@@ -210,6 +215,13 @@ final class NodeChecks {
         }
         if (isOnlyEtcdMember) {
             diagnosis.fail(about, "does not answer: " + reason, "see the checks below");
+            return;
+        }
+        if (managedEtcd && !hasQuorum) {
+            diagnosis.fail(
+                    about,
+                    "does not answer: " + reason,
+                    "start the node at that address if it is stopped; a running member does not answer either while etcd has no majority");
             return;
         }
         diagnosis.fail(

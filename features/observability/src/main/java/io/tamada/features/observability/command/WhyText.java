@@ -172,6 +172,10 @@ record WhyText(
         for (LeaderTerm term : terms) {
             before = current == null || term.epoch() < current.epoch() ? term : before;
         }
+        if (withoutEtcd && terms.isEmpty()) {
+            text.append("\nThe history of leaders cannot be read while etcd is unavailable.\n");
+            return;
+        }
         if (before == null) {
             text.append(
                     terms.isEmpty()
@@ -307,7 +311,7 @@ record WhyText(
                     + answer.path("why_not").asString("")
                     + (TermCauses.declinesLock(rule) ? " [" + rule + "]" : "");
         }
-        return "eligible";
+        return withoutEtcd ? "unknown while etcd is unavailable" : "eligible";
     }
 
     private String unreachableReason(String name) {

@@ -192,6 +192,22 @@ class WhyTextTest {
     }
 
     @Test
+    void withoutEtcdNoMemberIsCalledEligible() throws Exception {
+        WhyText why =
+                new WhyText(
+                        "demo",
+                        ClusterViews.view(null, C),
+                        List.of(),
+                        Map.of("c", json("{\"decision\": {}}")),
+                        Map.of(),
+                        /* withoutEtcd= */ true);
+
+        assertThat(why.of(null, ""))
+                .contains("  c: unknown while etcd is unavailable\n", "leaders cannot be read")
+                .doesNotContain("No change of leader is recorded");
+    }
+
+    @Test
     void aClusterOfOneHasNobodyElse() {
         assertThat(why(ClusterViews.view("b", B)))
                 .contains("there is no other member")
