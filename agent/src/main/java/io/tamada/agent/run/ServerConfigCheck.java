@@ -13,6 +13,7 @@ import io.tamada.postgres.config.RoleMessages;
 import io.tamada.rest.control.ConfigCheck;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +34,8 @@ public final class ServerConfigCheck implements ConfigCheck {
 
     /// An unknown parameter is skipped and not refused, because another server version may know it.
     private static final String UNKNOWN = "unrecognized configuration parameter";
+
+    private static final String IGNORED = ": the parameter is ignored on this member";
 
     private static final String APPLY_DELAY = "recovery_min_apply_delay";
 
@@ -137,7 +140,7 @@ public final class ServerConfigCheck implements ConfigCheck {
         SortedMap<String, String> refused = server.refused(wanted);
         refused.forEach((name, reason) -> {
             if (reason.contains(UNKNOWN)) {
-                LOG.warn("{}: the parameter is ignored on this member", reason);
+                LOG.warn("{}", reason + IGNORED);
             } else if (config.postgres().in(role).parameters().containsKey(name)) {
                 errors.add(
                         "postgresql.parameters."
@@ -187,19 +190,53 @@ public final class ServerConfigCheck implements ConfigCheck {
                 .toList();
     }
 
-    /// This is only a warning, because `loop_wait` and `retry_timeout` are reduced until they fit.
+    @Override
+    public List<String> newWarnings(String before, String after) {
+        ClusterConfig was = SettingsAsWritten.of(before).config();
+        ClusterConfig is = SettingsAsWritten.of(after).config();
+        if (is == null) {
+            return List.of();
+        }
+        Set<String> warnings = new LinkedHashSet<>();
+        String times = timesWarning(is);
+        if (times != null && (was == null || !times.equals(timesWarning(was)))) {
+            warnings.add(times);
+        }
+        Set<PostgresSection> checked = new HashSet<>();
+        for (ConfiguredRole role : ConfiguredRole.values()) {
+            Set<String> added = new HashSet<>(is.postgres().in(role).parameters().keySet());
+            if (was != null) {
+                added.removeAll(was.postgres().in(role).parameters().keySet());
+            }
+            PostgresSection wanted = here(is, is.postgres()).in(role);
+            if (!added.isEmpty() && checked.add(wanted)) {
+                server.refused(wanted)
+                        .forEach((name, reason) -> {
+                            if (added.contains(name) && reason.contains(UNKNOWN)) {
+                                warnings.add(reason + IGNORED);
+                            }
+                        });
+            }
+        }
+        return List.copyOf(warnings);
+    }
+
     private static void warnAboutTimes(ClusterConfig config) {
+        String warning = timesWarning(config);
+        if (warning != null) {
+            LOG.warn("{}", warning);
+        }
+    }
+
+    /// This is only a warning, because `loop_wait` and `retry_timeout` are reduced until they fit.
+    private static @Nullable String timesWarning(ClusterConfig config) {
         long ttl = config.ttl().toSeconds();
         long wait = config.loopWait().toSeconds();
         long retry = config.retryTimeout().toSeconds();
-        if (ttl < wait + 2 * retry) {
-            LOG.warn(
-                    "ttl {} s is less than loop_wait + 2 * retry_timeout = {} + 2 * {} = {} s;"
-                            + " loop_wait and retry_timeout are lowered until they fit",
-                    ttl,
-                    wait,
-                    retry,
-                    wait + 2 * retry);
+        if (ttl >= wait + 2 * retry) {
+            return null;
         }
+        return "ttl %d s is less than loop_wait + 2 * retry_timeout = %d + 2 * %d = %d s; loop_wait and retry_timeout are lowered until they fit"
+                .formatted(ttl, wait, retry, wait + 2 * retry);
     }
 }

@@ -109,6 +109,23 @@ class ServerConfigCheckTest {
     }
 
     @Test
+    void onlyTheChangeThatAddsAnIneffectiveValueIsWarned() throws Exception {
+        ServerConfigCheck check = check(Map.of("work_mem", "unrecognized configuration parameter"));
+        String shortTtl = "{\"ttl\":20}";
+
+        assertThat(check.newWarnings("{}", WORK_MEM))
+                .singleElement()
+                .asString()
+                .endsWith("the parameter is ignored on this member");
+        assertThat(check.newWarnings("{}", shortTtl))
+                .singleElement()
+                .asString()
+                .startsWith("ttl 20 s is less than");
+        assertThat(check.newWarnings(WORK_MEM, WORK_MEM)).isEmpty();
+        assertThat(check.newWarnings(shortTtl, shortTtl)).isEmpty();
+    }
+
+    @Test
     void whatOnlyThisMembersFileSaysIsNotHeldAgainstTheCluster() throws Exception {
         assertThat(check(Map.of("work_mem", "invalid value")).errors("{\"ttl\":30}")).isEmpty();
     }

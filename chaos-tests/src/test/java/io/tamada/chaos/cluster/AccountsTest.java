@@ -84,6 +84,8 @@ class AccountsTest {
                 "edit-config --force -p archive_command=hush",
                 1,
                 "requires the role admin");
+        assertExit("ada", "config edit --dry-run -p wrok_mem=8MB", 0, "ignored on this member");
+        assertExit("ada", "config edit --dry-run -p work_mem=much", 1, "would not start with it");
         assertExit(
                 "ada", "edit-config --force -s tamada.access.login_for_reads=true", 0, "changed");
         nodes.await("[ $(%s) = 401 ]".formatted(curl("", 1, "/cluster", "")));

@@ -1,19 +1,25 @@
 package io.tamada.cli.change;
 
 import io.tamada.agent.run.ServerConfigCheck;
+import io.tamada.command.DcsOptions;
+import io.tamada.command.MemberApi;
+import io.tamada.command.RemoteCluster;
 import io.tamada.config.AgentSettings;
+import io.tamada.config.DcsSettings;
 import io.tamada.config.UnknownKeys;
 import io.tamada.config.mapping.SettingsAsWritten;
 import io.tamada.config.mapping.SettingsMapping;
 import io.tamada.core.cluster.ClusterConfig;
 import io.tamada.core.cluster.ClusterConfig.PostgresSection;
 import io.tamada.core.cluster.ConfiguredRole;
+import io.tamada.core.text.Quoting;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.ConfigCheck;
+import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Validates a dynamic configuration as the REST API does before it stores one. If this machine
 /// runs PostgreSQL, the parameters are checked against that server.
@@ -63,6 +70,48 @@ final class ConfigTrial {
             }
         }
         return new TrialResult(errors, List.copyOf(notes), warnings);
+    }
+
+    /// Lets a member make the trial, for a command that runs with a token.
+    ///
+    /// @return null if the member has not made it.
+    static @Nullable TrialResult onMember(DcsSettings settings, String before, ObjectNode after)
+            throws DcsOptions.CommandException {
+        ObjectNode request = JsonBody.empty();
+        request.set("patch", patch(ApiJson.parse(before), after));
+        MemberApi.MemberApiResponse response =
+                new MemberApi(settings)
+                        .send(
+                                RemoteCluster.members(settings).getFirst(),
+                                "POST",
+                                "/v1/config/preview",
+                                JsonBody.write(request));
+        JsonNode preview = response.isSuccess() ? response.json() : null;
+        return preview == null
+                ? null
+                : new TrialResult(
+                        texts(preview.path("errors")), List.of(), texts(preview.path("warnings")));
+    }
+
+    /// Returns a merge patch that turns one document into the other.
+    static ObjectNode patch(JsonNode before, ObjectNode after) {
+        ObjectNode patch = JsonBody.empty();
+        before.propertyNames().stream().filter(key -> !after.has(key)).forEach(patch::putNull);
+        after.forEachEntry((key, value) -> {
+            JsonNode old = before.path(key);
+            if (!value.equals(old)) {
+                patch.set(
+                        key,
+                        old.isObject() && value instanceof ObjectNode nested
+                                ? patch(old, nested)
+                                : value);
+            }
+        });
+        return patch;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(text -> Quoting.printable(text.asString(""))).toList();
     }
 
     private static JsonNode hba(String json) {

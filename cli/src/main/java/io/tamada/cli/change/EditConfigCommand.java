@@ -219,7 +219,14 @@ public final class EditConfigCommand extends DcsCommand {
             throws DcsOptions.CommandException {
         ConfigTrial.TrialResult verdict =
                 ConfigTrial.of(before, JsonBody.write(edit.document()), store.agent());
-        // With a token, the member that receives the change checks it.
+        ConfigTrial.TrialResult ofMember =
+                store.isRemote() && verdict.errors().isEmpty()
+                        ? ConfigTrial.onMember(store.settings(), before, edit.document())
+                        : null;
+        if (ofMember != null) {
+            verdict = ofMember;
+        }
+        // With a token, the member that receives the change checks it in any case.
         if ((dryRun || !store.isRemote())
                 && edit.document()
                         .path("postgresql")

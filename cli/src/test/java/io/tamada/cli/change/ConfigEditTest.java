@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.DcsOptions;
+import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,15 @@ class ConfigEditTest {
 
     private static String set(String json, String... pairs) throws DcsOptions.CommandException {
         return JsonBody.write(ConfigEdit.set(document(json), List.of(pairs)));
+    }
+
+    @Test
+    void thePatchForAMembersTrialYieldsTheEditedDocument() {
+        ObjectNode before = document("{\"ttl\":1,\"a\":{\"b\":1,\"c\":2},\"d\":[1],\"e\":3}");
+        ObjectNode after = document("{\"a\":{\"c\":2,\"f\":4},\"d\":[2],\"e\":{\"g\":5}}");
+
+        assertThat(ConfigPatch.apply(before, ConfigTrial.patch(before, after))).isTrue();
+        assertThat(before).isEqualTo(after);
     }
 
     @Test

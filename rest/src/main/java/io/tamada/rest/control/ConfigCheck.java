@@ -17,6 +17,11 @@ public interface ConfigCheck {
         return List.of();
     }
 
+    /// Returns a sentence for each value of a change that is accepted, but would not take effect.
+    default List<String> newWarnings(String before, String after) {
+        return List.of();
+    }
+
     /// The mistakes that a change would add. Mistakes of before stand in nobody's way: a
     /// pause must be possible whatever a Patroni has let into the configuration.
     ///

@@ -97,6 +97,9 @@ final class ConfigInsightsController {
                 new ConfigValidation(ports.check(), ports.snapshots())
                         .errors(stored.json(), after)
                         .messages();
+        if (errors.isEmpty()) {
+            warnings.addAll(ports.check().newWarnings(stored.json(), after.toString()));
+        }
         Set<String> startParameters = new HashSet<>();
         if (!before.at("/postgresql/parameters").equals(after.at("/postgresql/parameters"))) {
             try (SqlSession session = InspectionSessions.open(context().server())) {
