@@ -33,12 +33,22 @@ public final class MajorityAdvice {
             Try again, and check that the agent is running and that its disk has free space. tamada doctor shows the details.\
             """;
 
+    private static final String JOINING_HINT =
+            "this node has not joined an etcd cluster yet; try again, or see in its log what it is waiting for";
+
+    private static final String JOINING_TEXT =
+            "This node has not joined an etcd cluster yet. Try again, or see in its log what it is waiting for.";
+
     private MajorityAdvice() {}
 
     /// Returns the advice as a clause, for the hints of `doctor`.
     public static String hint(@Nullable AgentSettings agent) {
         if (agent == null) {
             return HINT;
+        }
+        if (NodeVolume.hasNode(NodeVolume.of(agent))
+                && NodeVolume.isJoining(NodeVolume.of(agent))) {
+            return JOINING_HINT;
         }
         if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
             return LONE_HINT;
@@ -56,6 +66,9 @@ public final class MajorityAdvice {
         }
         if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
             return String.valueOf(failure.getMessage());
+        }
+        if (NodeVolume.isJoining(NodeVolume.of(agent))) {
+            return failure.getMessage() + "\n" + JOINING_TEXT;
         }
         if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
             return failure.getMessage() + "\n" + LONE_TEXT;

@@ -32,6 +32,15 @@ public final class NodeVolume {
         return Files.exists(volume.resolve(VolumeFiles.IDENTITY));
     }
 
+    /// Whether this node has never seen the etcd cluster that it is to join or to create.
+    public static boolean isJoining(Path volume) {
+        return switch (new VolumeFiles(volume).read()) {
+            case StoredCluster.None _ -> true;
+            case StoredCluster.Known(KnownCluster known) -> known.clusterId() == 0;
+            case StoredCluster.Unreadable _ -> false;
+        };
+    }
+
     /// Whether etcd had no other member, not even a learner, when this node last saw it. The result
     /// is false if that is not known.
     public static boolean isOnlyEtcdMember(Path volume) {

@@ -206,7 +206,7 @@ record SetupPrompts(
                 given,
                 isFirst
                         ? "the output of `openssl rand -hex 24`"
-                        : "tamada.node.secret in the file of another node");
+                        : "the output of `tamada rotate show secret` on another node");
     }
 
     /// @param example where the user gets a valid secret.

@@ -15,9 +15,15 @@ import org.jspecify.annotations.Nullable;
 ///     count as responding, because the addresses that they advertise may be unreachable from here.
 /// @param ofNodes whether etcd is managed by the nodes (`tamada node`).
 /// @param unreachable the names of the nodes that do not answer.
+/// @param replaced those of them whose name a newer node has taken.
 /// @param twoNodes whether exactly two nodes may run an etcd member.
 public record EtcdVotes(
-        int voters, int answering, boolean ofNodes, List<String> unreachable, boolean twoNodes) {
+        int voters,
+        int answering,
+        boolean ofNodes,
+        List<String> unreachable,
+        List<String> replaced,
+        boolean twoNodes) {
 
     /// Describes the failures that a cluster of two nodes tolerates.
     public static final String TWO_NODES =
@@ -34,6 +40,7 @@ public record EtcdVotes(
 
     public EtcdVotes {
         unreachable = List.copyOf(unreachable);
+        replaced = List.copyOf(replaced);
     }
 
     /// Returns null if the members of etcd cannot be listed, for example for lack of permission.
@@ -48,14 +55,19 @@ public record EtcdVotes(
                 etcd.answeringVoters(),
                 etcd.isManaged(),
                 etcd.unreachableNodes(),
+                etcd.replacedNodes(),
                 etcd.candidates() == 2);
     }
 
     /// Returns the advice for an unreachable node.
     public String remedy(String name) {
-        return reachesMajority()
-                ? "start it or, if it is permanently lost, run: tamada node remove " + name
-                : SLOW_OR_BLOCKED;
+        if (!reachesMajority()) {
+            return SLOW_OR_BLOCKED;
+        }
+        return replaced.contains(name)
+                ? "this is the former node of that name; to remove it and keep its replacement, run: tamada node remove "
+                        + name
+                : "start it or, if it is permanently lost, run: tamada node remove " + name;
     }
 
     /// The members were listed with the consent of a majority. If fewer of them respond afterwards,

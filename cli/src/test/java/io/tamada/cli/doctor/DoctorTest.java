@@ -379,27 +379,38 @@ class DoctorTest {
     void anEtcdThatOneMoreDeathWouldSilenceIsAWarning(
             int voters, int answering, boolean ofNodes, String grade, String words) {
         new NodeChecks(diagnosis)
-                .votes(new EtcdVotes(voters, answering, ofNodes, List.of(), false));
+                .votes(new EtcdVotes(voters, answering, ofNodes, List.of(), List.of(), false));
         assertThat(diagnosis.text()).startsWith(grade).contains(words);
     }
 
     @Test
     void anUnreachableNodeIsNamedWithTheCommandThatRemovesIt() {
-        new NodeChecks(diagnosis).votes(new EtcdVotes(3, 2, true, List.of("db2"), false));
+        new NodeChecks(diagnosis)
+                .votes(new EtcdVotes(3, 2, true, List.of("db2"), List.of(), false));
         assertThat(diagnosis.text()).contains("tamada node remove db2");
     }
 
     @Test
     void noRemovalIsAdvisedIfFewerMembersRespondThanHaveJustFormedAQuorum() {
-        new NodeChecks(diagnosis).votes(new EtcdVotes(3, 1, true, List.of("db1", "db2"), false));
+        new NodeChecks(diagnosis)
+                .votes(new EtcdVotes(3, 1, true, List.of("db1", "db2"), List.of(), false));
         assertThat(diagnosis.text())
                 .contains("1 of 3 voting etcd members are reachable", "do not remove a node")
                 .doesNotContain("tamada node remove", "if one more fails");
     }
 
     @Test
+    void aReplacedNodeIsNotToBeStarted() {
+        new NodeChecks(diagnosis)
+                .votes(new EtcdVotes(3, 2, true, List.of("db2"), List.of("db2"), false));
+        assertThat(diagnosis.text())
+                .contains("keep its replacement, run: tamada node remove db2")
+                .doesNotContain("start it");
+    }
+
+    @Test
     void twoNodesAreToldWhatLosingThePrimaryRequires() {
-        new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), true));
+        new NodeChecks(diagnosis).votes(new EtcdVotes(1, 1, true, List.of(), List.of(), true));
         assertThat(diagnosis.text()).startsWith("WARN").contains("tamada node recover-etcd");
     }
 

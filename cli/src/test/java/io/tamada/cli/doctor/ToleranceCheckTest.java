@@ -35,7 +35,9 @@ class ToleranceCheckTest {
                         .withSync(new SyncState("a", standbys, standbys.size() - confirming));
         var diagnosis = new Diagnosis();
         ToleranceCheck.run(
-                diagnosis, view, new EtcdVotes(5, answeringVoters, true, List.of(), false));
+                diagnosis,
+                view,
+                new EtcdVotes(5, answeringVoters, true, List.of(), List.of(), false));
         return diagnosis.text();
     }
 

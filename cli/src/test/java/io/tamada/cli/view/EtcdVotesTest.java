@@ -72,7 +72,7 @@ class EtcdVotesTest {
                 EtcdVotes.of(
                         new EtcdMembership(
                                 List.of(member("etcd-1", 1, false)), Set.of(1L), List.of()));
-        assertThat(others).isEqualTo(new EtcdVotes(1, 1, false, List.of(), false));
+        assertThat(others).isEqualTo(new EtcdVotes(1, 1, false, List.of(), List.of(), false));
         assertThat(others.whyNoFailureTolerated(TWO)).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The members of etcd and the nodes that run them, as a command sees them at one moment.
@@ -42,12 +43,21 @@ public record EtcdMembership(
     /// The names of the nodes whose etcd member does not answer, and of nodes without an etcd
     /// member that a running node cannot reach.
     public List<String> unreachableNodes() {
-        return nodes.stream()
-                .filter(node -> memberOf(node) == null ? isReportedLost(node) : !runsEtcd(node))
-                .map(node -> node.name().value())
-                .distinct()
-                .sorted()
-                .toList();
+        return names(nodes.stream().filter(this::isUnreachable));
+    }
+
+    /// Those of [#unreachableNodes] whose name a newer node has taken.
+    public List<String> replacedNodes() {
+        return names(
+                nodes.stream().filter(node -> isUnreachable(node) && node.isReplacedIn(nodes)));
+    }
+
+    private boolean isUnreachable(NodeRecord node) {
+        return memberOf(node) == null ? isReportedLost(node) : !runsEtcd(node);
+    }
+
+    private static List<String> names(Stream<NodeRecord> records) {
+        return records.map(node -> node.name().value()).distinct().sorted().toList();
     }
 
     /// Whether the machine of this node is known to be running, because its etcd member answers.

@@ -77,14 +77,15 @@ record TemporaryServerText(
     /// After a failover, the table on the primary has later commits, so it must not be replaced.
     private String copyAdvice(String from, String to) {
         return (isDiverged
-                        ? """
-                        To copy rows into a separate table on the primary, which may have reused their keys:
-                          psql %1$s -c 'COPY TABLE_NAME TO STDOUT' DATABASE | psql %2$s -1 -c 'CREATE TABLE lost_rows (LIKE TABLE_NAME)' -c 'COPY lost_rows FROM STDIN' DATABASE\
-                        """
-                        : """
-                        To copy a table back to the primary:
-                          pg_dump %s -t TABLE DATABASE | psql %s -1 -v ON_ERROR_STOP=1 -f - DATABASE\
-                        """)
-                .formatted(from, to);
+                                ? """
+                                To copy rows into a separate table on the primary, which may have reused their keys:
+                                  psql %1$s -c 'COPY TABLE_NAME TO STDOUT' DATABASE | psql %2$s -1 -c 'CREATE TABLE lost_rows (LIKE TABLE_NAME)' -c 'COPY lost_rows FROM STDIN' DATABASE\
+                                """
+                                : """
+                                To copy a table back to the primary:
+                                  pg_dump %s -t TABLE DATABASE | psql %s -1 -v ON_ERROR_STOP=1 -f - DATABASE\
+                                """)
+                        .formatted(from, to)
+                + "\nTo see the password for the primary, run: tamada rotate show superuser";
     }
 }
