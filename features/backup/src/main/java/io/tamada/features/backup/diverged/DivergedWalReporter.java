@@ -47,7 +47,8 @@ public record DivergedWalReporter(
                             commits == null ? null : Long.valueOf(commits.transactions()),
                             commits == null ? null : commits.firstCommit(),
                             commits == null ? null : commits.lastCommit(),
-                            LossText.of(member, kept, contents),
+                            LossText.regained(kept, watch.clusterHistory())
+                                    + LossText.of(member, kept, contents),
                             hasDetails && commits != null
                                     ? details(kept, commits, catalog)
                                     : null));

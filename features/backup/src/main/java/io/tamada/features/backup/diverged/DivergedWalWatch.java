@@ -6,6 +6,7 @@ import io.tamada.core.member.Member;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.ServerTask;
 import io.tamada.core.postgres.Upstream;
+import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.api.FeatureContext;
 import io.tamada.features.backup.changes.LiveNames;
 import io.tamada.features.backup.changes.PrimaryNames;
@@ -62,12 +63,12 @@ public final class DivergedWalWatch {
         return new KeptWalStore(context.stateDirectory());
     }
 
-    /// Only a task of the server adds WAL, so the directory is sought only when the task changes.
     /// Whether this member has kept diverged WAL since the agent started.
     public boolean isWatching() {
         return hasThread;
     }
 
+    /// Only a task of the server adds WAL, so the directory is sought only when the task changes.
     public void observe(Snapshot snapshot) {
         ServerTask task = snapshot.postgres().task();
         if (!hasThread && !task.equals(observedTask) && store().exists()) {
@@ -88,6 +89,10 @@ public final class DivergedWalWatch {
 
     List<KeptWal> kept() throws IOException {
         return store().list();
+    }
+
+    TimelineHistory clusterHistory() {
+        return context.cluster().lastView().history();
     }
 
     /// Returns null until the WAL has been read.

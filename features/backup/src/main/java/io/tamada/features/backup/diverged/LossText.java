@@ -1,6 +1,9 @@
 package io.tamada.features.backup.diverged;
 
 import io.tamada.core.text.Quoting;
+import io.tamada.core.wal.Lsn;
+import io.tamada.core.wal.Timeline;
+import io.tamada.core.wal.TimelineHistory;
 import io.tamada.features.backup.changes.CommitSummary;
 import io.tamada.platform.runtime.IsoTimestamp;
 import io.tamada.postgres.diverged.KeptWal;
@@ -71,6 +74,27 @@ final class LossText {
         }
         sentences.addAll(contents.omissions());
         return String.join(" ", sentences);
+    }
+
+    /// Returns a sentence that precedes the description if an in-place restore has since returned
+    /// the cluster to the abandoned timeline. Otherwise the result is empty.
+    ///
+    /// @param history the present history of the cluster.
+    static String regained(KeptWal kept, TimelineHistory history) {
+        Lsn start = kept.timeline().equals(Timeline.FIRST) ? Lsn.ZERO : null;
+        for (TimelineHistory.Entry entry : history.entries()) {
+            // If the WAL diverges no later than the timeline starts, only its number may be shared.
+            if (entry.timeline().equals(kept.timeline())
+                    && kept.isForkExact()
+                    && start != null
+                    && start.isBefore(kept.fork())
+                    && kept.fork().isBefore(entry.switchPoint())) {
+                return "A restore has returned the cluster to timeline %s, so it has the transactions up to %s again; do not copy them a second time. The report from before that restore follows. "
+                        .formatted(kept.timeline(), entry.switchPoint());
+            }
+            start = entry.switchPoint();
+        }
+        return "";
     }
 
     /// Returns the text of the event, which also names the first tables.

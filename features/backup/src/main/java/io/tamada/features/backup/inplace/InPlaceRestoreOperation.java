@@ -79,7 +79,7 @@ public final class InPlaceRestoreOperation implements OperationKind {
             return new PlanResult.NotPossible(obstacle);
         } else if (member == null) {
             return new PlanResult.NotPossible(
-                    "An in-place restore needs a running primary, so that the present state can be archived. Run tamada why.");
+                    "An in-place restore needs a running primary, so that the present state can be archived. If a restore is already running, tamada operation list shows it. Otherwise run tamada why.");
         }
         String name = member.name().value();
         boolean isStranded = InPlaceRules.isStranded(cluster);
