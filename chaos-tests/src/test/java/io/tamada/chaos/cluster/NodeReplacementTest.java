@@ -63,6 +63,9 @@ class NodeReplacementTest {
         assertThat(nodes.start(2).exitWithin(TIMEOUT)).isEqualTo(2);
         assertThat(nodes.agent(2).output()).contains("This node has left its cluster");
         assertThat(nodes.tamada(2, "doctor").output()).contains("this node has left its cluster");
+        String join = "--join=" + TestMachines.host(1);
+        assertThat(nodes.setup(2, join).output()).contains("To rejoin as a standby");
+        assertThat(nodes.setup(2, join, "--overwrite").output()).contains("To rejoin as a standby");
         nodes.awaitMembership(1, "db1 voter", "db3 voter", "db4 voter");
         assertThat(nodes.tamada(1, "doctor").output()).doesNotContain("db2", TestMachines.host(2));
         assertThat(nodes.succeed(1, "events", "--cluster")).contains("db2 has left the cluster");
@@ -101,6 +104,8 @@ class NodeReplacementTest {
         nodes.await(1, SYNCHRONOUS, "1");
         nodes.awaitMembership(1, "db1 voter", "db2 learner");
         nodes.powerOff(1);
+        assertThat(nodes.tamada(2, "list").output())
+                .contains("the leader was db1, and its synchronous standby was db2");
         assertThat(nodes.succeed(2, "recover-etcd", "--dry-run")).contains(WARNING, "dry run");
         assertThat(nodes.query(2, IN_RECOVERY)).isEqualTo("t");
         assertThat(nodes.succeed(2, "recover-etcd", "--force")).contains(WARNING);

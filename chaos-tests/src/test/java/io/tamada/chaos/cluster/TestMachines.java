@@ -63,6 +63,12 @@ final class TestMachines implements AutoCloseable {
 
     /// Runs `tamada setup` and starts the agent.
     void add(int node, String... options) throws IOException {
+        Result setup = setup(node, options);
+        assertThat(setup.code()).as(setup.output()).isZero();
+        start(node);
+    }
+
+    Result setup(int node, String... options) throws IOException {
         Launched.giveToPostgres(Files.createDirectories(home(node)));
         List<String> line =
                 new ArrayList<>(
@@ -79,9 +85,7 @@ final class TestMachines implements AutoCloseable {
                                 "--data-dir=" + home(node).resolve("data"),
                                 "--output=" + file(node)));
         line.addAll(List.of(options));
-        Result setup = run(line);
-        assertThat(setup.code()).as(setup.output()).isZero();
-        start(node);
+        return run(line);
     }
 
     Launched start(int node) {

@@ -120,7 +120,8 @@ final class NodeChecks {
             diagnosis.warn(
                     "votes",
                     votes.text()
-                            + ": if one more fails, etcd loses its quorum and no leader can be elected",
+                            + ": if %s fails, etcd loses its quorum and no leader can be elected"
+                                    .formatted(votes.voters() == 1 ? "it" : "one more"),
                     votes.voters() >= 3
                             ? "start the unreachable etcd members"
                                     + (votes.ofNodes()

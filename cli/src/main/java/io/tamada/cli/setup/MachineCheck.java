@@ -5,8 +5,10 @@ import io.tamada.command.DcsOptions.CommandException;
 import io.tamada.command.Obstacles;
 import io.tamada.command.PathCheck;
 import io.tamada.config.DcsSettings;
+import io.tamada.config.NodeDirectory;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.node.DepartureFiles;
 import io.tamada.node.etcd.EtcdBinary;
 import io.tamada.platform.os.UnixUser;
 import io.tamada.platform.process.ShortCommand;
@@ -123,11 +125,20 @@ final class MachineCheck {
                 }
             }
         }
+        refuseDepartedNode(data);
         throw CommandException.invalid(
                 "--data-dir",
                 "existing files in " + data,
                 "an empty directory; to take over an existing server, start it and"
                         + " specify its port with --port");
+    }
+
+    /// A node that has left its cluster keeps its files, and rejoins without `setup`.
+    static void refuseDepartedNode(Path data) throws CommandException {
+        String departure = new DepartureFiles(NodeDirectory.of(data).path()).whyNotStart();
+        if (departure != null) {
+            throw CommandException.usage(departure);
+        }
     }
 
     /// A node without PgBouncer can still be a standby, so on a joining node that is a warning.

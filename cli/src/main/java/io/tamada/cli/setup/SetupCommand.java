@@ -10,11 +10,14 @@ import io.tamada.command.PathCheck;
 import io.tamada.command.ProgressList;
 import io.tamada.command.Prompter;
 import io.tamada.command.ShellWord;
+import io.tamada.config.SettingsReader;
+import io.tamada.config.SettingsResult;
 import io.tamada.rest.api.Unaudited;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -193,6 +196,11 @@ public final class SetupCommand extends OperatorCommand {
     private void refuseToReplace(NodeService service) throws CommandException {
         Path file = service.file();
         if (!overwrites && !force && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            if (SettingsReader.read(file, Map.of())
+                            instanceof SettingsResult.Loaded(var existing, _)
+                    && (options.cluster == null || options.cluster.equals(existing.scope()))) {
+                MachineCheck.refuseDepartedNode(existing.postgresql().dataDirectory());
+            }
             Path other =
                     file.resolveSibling(
                             (options.cluster == null ? "NAME" : options.cluster) + ".yml");
