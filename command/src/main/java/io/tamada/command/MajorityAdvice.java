@@ -7,6 +7,7 @@ import io.tamada.core.member.MemberName;
 import io.tamada.core.text.Quoting;
 import io.tamada.node.NodeVolume;
 import io.tamada.postgres.files.UnmanagedMarker;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +47,7 @@ public final class MajorityAdvice {
         if (agent == null) {
             return HINT;
         }
-        if (NodeVolume.hasNode(NodeVolume.of(agent))
-                && NodeVolume.isJoining(NodeVolume.of(agent))) {
+        if (isJoining(agent)) {
             return JOINING_HINT;
         }
         if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
@@ -67,7 +67,7 @@ public final class MajorityAdvice {
         if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
             return String.valueOf(failure.getMessage());
         }
-        if (NodeVolume.isJoining(NodeVolume.of(agent))) {
+        if (isJoining(agent)) {
             return failure.getMessage() + "\n" + JOINING_TEXT;
         }
         if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
@@ -78,6 +78,14 @@ public final class MajorityAdvice {
                 + "\n"
                 + TEXT
                 + (roles == null ? "" : "\nWhen this node last reached etcd, %s.".formatted(roles));
+    }
+
+    /// A node with a record of its PostgreSQL cluster has joined, even if its etcd files are lost.
+    private static boolean isJoining(AgentSettings agent) {
+        Path volume = NodeVolume.of(agent);
+        return NodeVolume.hasNode(volume)
+                && NodeVolume.isJoining(volume)
+                && MembersWithoutDcs.recordOf(agent) == null;
     }
 
     private static @Nullable String lastRoles(AgentSettings agent) {

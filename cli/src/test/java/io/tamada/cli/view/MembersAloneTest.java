@@ -60,6 +60,7 @@ class MembersAloneTest {
     private final Socket refusing = new Socket();
 
     private String nodeSection = "";
+    private boolean hasJoined = true;
     private final HttpServer server;
     private final StringWriter out = new StringWriter();
     private final StringWriter errors = new StringWriter();
@@ -116,6 +117,9 @@ class MembersAloneTest {
                  "failsafe_mode": false, "ttl_ms": 30000}
                 """
                         .formatted(port, refusing.getLocalPort()));
+        if (!hasJoined) {
+            Files.delete(state.resolve("cluster.json"));
+        }
         CommandLine all = CommandLines.all();
         all.setOut(new PrintWriter(out, true));
         all.setErr(new PrintWriter(errors, true));
@@ -161,6 +165,17 @@ class MembersAloneTest {
         assertThat(out + "\n" + errors)
                 .contains("no automatic failover", "powered off", "tamada node recover-etcd")
                 .doesNotContain("tamada node remove b");
+    }
+
+    @Test
+    void aNodeThatHasNeverJoinedIsNotToldToRecover() throws Exception {
+        nodeSection = "tamada: {node: {secret: a-secret-for-this-test-only}}\n";
+        hasJoined = false;
+        Path node = Files.createDirectories(directory.resolve("data.tamada/node"));
+        Files.writeString(node.resolve("node-id"), "n1");
+
+        assertThat(run("list")).isOne();
+        assertThat(errors.toString()).contains("has not joined").doesNotContain("recover-etcd");
     }
 
     @Test
