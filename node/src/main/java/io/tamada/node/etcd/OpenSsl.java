@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 /// arguments, which every user of the machine could read.
 final class OpenSsl {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /// The derivation of the CA's key takes half a second, but 50 seconds on an emulated processor.
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final String binary;
     private final Path directory;
