@@ -49,6 +49,25 @@ class RebuildTest {
         return segment;
     }
 
+    /// Returns a time that the archive reaches, and after which it has no commit. Autovacuum and
+    /// the agent commit too, so an attempt is repeated if one of them has interfered.
+    private String archiveTimeAfterLastCommit() {
+        String transactions = "SELECT pg_current_snapshot()";
+        for (int attempt = 0; attempt < 5; attempt++) {
+            String before = sql(transactions);
+            // The recovery window has a resolution of one second.
+            String time = sql("SELECT now() + '1 s'");
+            nodes.await(
+                    nodes.psql(1, "SELECT now() - '1 s'::interval > '%s'".formatted(time))
+                            + " | grep -x t");
+            archive();
+            if (sql(transactions).equals(before)) {
+                return time;
+            }
+        }
+        throw new AssertionError("the idle server has committed during each attempt");
+    }
+
     @Test
     @Thorough
     void aClusterIsRebuiltToTheTimeBeforeADropAndContinuesItsArchive() throws Exception {
@@ -127,12 +146,8 @@ class RebuildTest {
                             + setup(
                                     "--cluster shop --ttl 20 --synchronous on --backup-to "
                                             + bucket));
-            // The target is after the last commit, and the window has a resolution of one second.
-            String idle = sql("CREATE TABLE orders AS SELECT 1 AS id", "SELECT now() + '1 s'");
-            nodes.await(
-                    nodes.psql(1, "SELECT now() - '1 s'::interval > '%s'".formatted(idle))
-                            + " | grep -x t");
-            archive();
+            sql("CREATE TABLE orders AS SELECT 1 AS id", "SELECT 1");
+            String idle = archiveTimeAfterLastCommit();
             nodes.destroy(1);
 
             String restore = "--restore-from " + bucket;
