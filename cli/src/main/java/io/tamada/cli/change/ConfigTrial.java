@@ -19,11 +19,13 @@ import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
 import io.tamada.rest.control.ConfigCheck;
+import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -78,7 +80,7 @@ final class ConfigTrial {
     static @Nullable TrialResult onMember(DcsSettings settings, String before, ObjectNode after)
             throws DcsOptions.CommandException {
         ObjectNode request = JsonBody.empty();
-        request.set("patch", patch(ApiJson.parse(before), after));
+        request.set("patch", ConfigPatch.between(ApiJson.parse(before), after, Set.of()));
         MemberApi.MemberApiResponse response =
                 new MemberApi(settings)
                         .send(
@@ -91,23 +93,6 @@ final class ConfigTrial {
                 ? null
                 : new TrialResult(
                         texts(preview.path("errors")), List.of(), texts(preview.path("warnings")));
-    }
-
-    /// Returns a merge patch that turns one document into the other.
-    static ObjectNode patch(JsonNode before, ObjectNode after) {
-        ObjectNode patch = JsonBody.empty();
-        before.propertyNames().stream().filter(key -> !after.has(key)).forEach(patch::putNull);
-        after.forEachEntry((key, value) -> {
-            JsonNode old = before.path(key);
-            if (!value.equals(old)) {
-                patch.set(
-                        key,
-                        old.isObject() && value instanceof ObjectNode nested
-                                ? patch(old, nested)
-                                : value);
-            }
-        });
-        return patch;
     }
 
     private static List<String> texts(JsonNode array) {

@@ -8,6 +8,7 @@ import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,7 +27,8 @@ class ConfigEditTest {
         ObjectNode before = document("{\"ttl\":1,\"a\":{\"b\":1,\"c\":2},\"d\":[1],\"e\":3}");
         ObjectNode after = document("{\"a\":{\"c\":2,\"f\":4},\"d\":[2],\"e\":{\"g\":5}}");
 
-        assertThat(ConfigPatch.apply(before, ConfigTrial.patch(before, after))).isTrue();
+        assertThat(ConfigPatch.apply(before, ConfigPatch.between(before, after, Set.of())))
+                .isTrue();
         assertThat(before).isEqualTo(after);
     }
 

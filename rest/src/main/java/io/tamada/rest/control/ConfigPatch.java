@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// JSON merge patch (RFC 7396) of the dynamic configuration: null takes a setting away.
@@ -70,6 +71,31 @@ public final class ConfigPatch {
             }
         }
         return changed;
+    }
+
+    /// Returns the patch that turns one document into the other.
+    ///
+    /// @param keptSections the mappings that lose their entries instead of being removed.
+    public static ObjectNode between(JsonNode before, JsonNode after, Set<String> keptSections) {
+        ObjectNode patch = JsonBody.empty();
+        Stream.concat(before.propertyStream(), after.propertyStream())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .filter(name -> !before.path(name).equals(after.path(name)))
+                .forEach(name ->
+                        patch.set(
+                                name,
+                                change(name, before.path(name), after.path(name), keptSections)));
+        return patch;
+    }
+
+    private static JsonNode change(
+            String name, JsonNode before, JsonNode after, Set<String> keptSections) {
+        if (before.isObject()
+                && (after.isObject() || (after.isMissingNode() && keptSections.contains(name)))) {
+            return between(before, after, keptSections);
+        }
+        return after.isMissingNode() ? NullNode.getInstance() : after;
     }
 
     /// As in Patroni, 5 and "5" are one value, whichever is written.

@@ -1,11 +1,8 @@
 package io.tamada.features.kubernetes;
 
-import io.tamada.rest.api.ApiJson;
-import java.util.Map;
+import io.tamada.rest.control.ConfigPatch;
 import java.util.Set;
-import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Compares two versions of the settings that a release declares.
@@ -34,22 +31,6 @@ final class DeclaredConfig {
     /// Returns the body for `PATCH /config`. It names only the settings whose declaration has
     /// changed, so everything that an operator or a feature has set stays as it is.
     static ObjectNode patch(JsonNode before, JsonNode after) {
-        ObjectNode patch = ApiJson.MAPPER.createObjectNode();
-        Stream.concat(before.propertyStream(), after.propertyStream())
-                .map(Map.Entry::getKey)
-                .distinct()
-                .filter(name -> !before.path(name).equals(after.path(name)))
-                .forEach(
-                        name -> patch.set(name, change(name, before.path(name), after.path(name))));
-        return patch;
-    }
-
-    private static JsonNode change(String name, JsonNode before, JsonNode after) {
-        if (before.isObject()
-                && (after.isObject()
-                        || (after.isMissingNode() && SHARED_SECTIONS.contains(name)))) {
-            return patch(before, after);
-        }
-        return after.isMissingNode() ? NullNode.getInstance() : after;
+        return ConfigPatch.between(before, after, SHARED_SECTIONS);
     }
 }
