@@ -324,7 +324,7 @@ public final class Wiring {
             control.connect(operators);
             features.connected(beside);
             featureConnection = beside;
-            return runLoop(etcd, SettingsMapping.profile(settled, postgres.identity()));
+            return runLoop(etcd, beside, SettingsMapping.profile(settled, postgres.identity()));
         }
     }
 
@@ -337,7 +337,8 @@ public final class Wiring {
         return etcd;
     }
 
-    private int runLoop(EtcdConnection etcd, MemberProfile profile) throws InterruptedException {
+    private int runLoop(EtcdConnection etcd, EtcdConnection beside, MemberProfile profile)
+            throws InterruptedException {
         var peers = new HttpPeerProbe(SettingsMapping.peers(settings));
         var name =
                 new NameCheck(
@@ -367,7 +368,9 @@ public final class Wiring {
         watch(etcd);
         fences.start();
         warmUp(peers, profile);
-        features.publish(new AgentEvent.LoopStarted(etcd::unreachable, etcd::raftTerm));
+        features.publish(
+                new AgentEvent.LoopStarted(
+                        etcd::unreachable, beside::withoutRemoved, etcd::raftTerm));
         try {
             Action.Exit exit = new LoopThread(cycles, shared.waker, () -> endBy(name)).run();
             if (exit.code() == HotRestart.EXIT_CODE) {

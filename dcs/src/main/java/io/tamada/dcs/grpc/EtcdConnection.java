@@ -7,6 +7,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tamada.core.lease.LeaseState;
 import io.tamada.core.net.HostPort;
 import io.tamada.core.port.EtcdCluster;
+import io.tamada.core.port.EtcdCluster.EtcdResult;
+import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.dcs.EtcdClientSettings;
 import io.tamada.dcs.EtcdMaintenance;
 import io.tamada.dcs.kv.Bytes;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdConnection implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration MEMBERS_TIMEOUT = Duration.ofSeconds(2);
 
     /// How often [#avoid] changes the endpoint. The others may be unreachable, and each attempt
     /// then costs a timeout.
@@ -139,12 +142,29 @@ public final class EtcdConnection implements AutoCloseable {
     /// A named endpoint stays in use after its member was removed from etcd. It is not reported if
     /// the current members are known through [#follow].
     public List<String> unreachable() {
-        List<String> members =
-                ClientUrl.addresses(followed.get(), channels.protocol()).stream()
-                        .map(HostPort::toString)
-                        .toList();
+        List<String> members = endpointsAt(followed.get());
         return endpoints.unreachable().stream()
                 .filter(endpoint -> members.isEmpty() || members.contains(endpoint))
+                .toList();
+    }
+
+    /// Asks etcd for its members, and omits the endpoints that belong to none. The list that is
+    /// given to [#follow] shows a removal only some seconds later. Without such a list, an endpoint
+    /// may be a proxy, so none is omitted.
+    public List<String> withoutRemoved(List<String> names) {
+        if (!(cluster.members(MEMBERS_TIMEOUT) instanceof EtcdResult.Done<Members>(Members list))
+                || followed.get().isEmpty()) {
+            return names;
+        }
+        List<String> members =
+                endpointsAt(
+                        list.members().stream().flatMap(it -> it.clientUrls().stream()).toList());
+        return names.stream().filter(members::contains).toList();
+    }
+
+    private List<String> endpointsAt(List<String> clientUrls) {
+        return ClientUrl.addresses(clientUrls, channels.protocol()).stream()
+                .map(HostPort::toString)
                 .toList();
     }
 

@@ -32,6 +32,22 @@ final class EtcdReplacedTest {
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(100);
 
     @Test
+    void anEndpointThatEtcdDoesNotListCountsAsRemovedOnlyIfTheMembersAreFollowed()
+            throws IOException, InterruptedException {
+        try (EtcdServer server = EtcdServer.started();
+                EtcdConnection etcd =
+                        EtcdConnection.open(EtcdClientSettings.plain(List.of(server.address())))) {
+            String member = server.address().toString();
+            List<String> endpoints = List.of(member, "127.0.0.1:1");
+            assertThat(put(etcd)).isInstanceOf(KvResult.Answered.class);
+            assertThat(etcd.withoutRemoved(endpoints)).isEqualTo(endpoints);
+
+            etcd.follow(() -> endpoints.stream().map(it -> "http://" + it).toList());
+            assertThat(etcd.withoutRemoved(endpoints)).containsExactly(member);
+        }
+    }
+
+    @Test
     void aConnectionGoesOnWhenEveryMemberItWasOpenedWithIsGone()
             throws IOException, InterruptedException {
         EtcdServer old = EtcdServer.started();

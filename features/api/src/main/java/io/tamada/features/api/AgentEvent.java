@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Something that has happened in the agent and that a snapshot does not show.
 public sealed interface AgentEvent {
@@ -18,7 +19,12 @@ public sealed interface AgentEvent {
     /// The HA loop is about to run its first cycle. The suppliers describe the loop's own
     /// connection to etcd, which unlike the features' connection is in constant use. They make no
     /// request.
-    record LoopStarted(Supplier<List<String>> unreachableEndpoints, LongSupplier raftTerm)
+    ///
+    /// @param withoutRemoved asks etcd, and omits the endpoints whose members have been removed.
+    record LoopStarted(
+            Supplier<List<String>> unreachableEndpoints,
+            UnaryOperator<List<String>> withoutRemoved,
+            LongSupplier raftTerm)
             implements AgentEvent {}
 
     /// A step of the HA loop's plan has failed. A repetition of the same failure is not reported.

@@ -170,11 +170,12 @@ public final class Observability implements Feature, ClusterEventRecorder, Event
                 }
                 journal.add(agentEntry("started"));
             }
-            case AgentEvent.LoopStarted(var unreachableEndpoints, var raftTerm) -> {
+            case AgentEvent.LoopStarted(var unreachable, var withoutRemoved, var raftTerm) -> {
                 var probes =
                         new Incidents.Probes(
                                 context.server().processes()::stopped,
-                                unreachableEndpoints,
+                                unreachable,
+                                withoutRemoved,
                                 raftTerm);
                 context.threads().repeat("incidents", Duration.ZERO, () -> incidents.poll(probes));
             }

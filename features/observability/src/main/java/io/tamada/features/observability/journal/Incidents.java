@@ -3,6 +3,7 @@ package io.tamada.features.observability.journal;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.loop.Snapshot;
 import io.tamada.core.member.Member;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.port.TimeSource;
 import io.tamada.core.time.Monotonic;
 import io.tamada.platform.http.WebRequests;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -63,10 +65,14 @@ public final class Incidents {
     /// Records a problem when it appears, and again when it affects another process or member. One
     /// problem can end and the next one begin between two polls. Empty details mean that the
     /// problem is absent.
-    private void stands(IncidentCause cause, List<String> details) {
+    ///
+    /// @param confirm is called only if a detail is new, and returns those that are a problem.
+    private void stands(
+            IncidentCause cause, List<String> details, UnaryOperator<List<String>> confirm) {
         List<String> before = Objects.requireNonNullElse(affected.put(cause, details), List.of());
-        if (!before.containsAll(details)) {
-            note(cause, String.join(", ", details));
+        List<String> confirmed = before.containsAll(details) ? List.of() : confirm.apply(details);
+        if (!before.containsAll(confirmed)) {
+            note(cause, String.join(", ", confirmed));
         }
     }
 
@@ -118,9 +124,12 @@ public final class Incidents {
     }
 
     /// The sources that [#poll] checks.
+    ///
+    /// @param withoutRemoved omits the endpoints of members that etcd has removed; it may block.
     public record Probes(
             Supplier<List<String>> stoppedProcesses,
             Supplier<List<String>> unreachableEtcdMembers,
+            UnaryOperator<List<String>> withoutRemoved,
             LongSupplier raftTerm) {}
 
     /// Sleeps for one poll interval, and then checks the sources.
@@ -131,17 +140,27 @@ public final class Incidents {
             return;
         }
         whoIsUnreachable(snapshot);
+        // Only the leader records the problems of etcd, so that each is recorded once.
+        boolean leads = snapshot.lease() instanceof LeaderLease.Held;
+        if (leads) {
+            stands(
+                    IncidentCause.ETCD_MEMBER_DOWN,
+                    probes.unreachableEtcdMembers().get(),
+                    probes.withoutRemoved());
+        }
         Monotonic began = clock.now();
         if (++polls % PULSES_A_TTL == 0) {
-            stands(IncidentCause.PROCESS_STOPPED, probes.stoppedProcesses().get());
+            stands(
+                    IncidentCause.PROCESS_STOPPED,
+                    probes.stoppedProcesses().get(),
+                    UnaryOperator.identity());
         }
         long currentTerm = probes.raftTerm().getAsLong();
-        // Only the leader records the problems of etcd, so that each is recorded once.
-        if (snapshot.lease() instanceof LeaderLease.Held) {
-            stands(IncidentCause.ETCD_MEMBER_DOWN, probes.unreachableEtcdMembers().get());
-            if (term != 0 && currentTerm > term) {
-                note(IncidentCause.ETCD_ELECTION, "the Raft term is " + currentTerm);
-            }
+        // A recovery of etcd raises the term too, and has an event of its own.
+        boolean isRecovered =
+                EtcdGenerations.ofRaftTerm(currentTerm) != EtcdGenerations.ofRaftTerm(term);
+        if (leads && term != 0 && currentTerm > term && !isRecovered) {
+            note(IncidentCause.ETCD_ELECTION, "the Raft term is " + currentTerm);
         }
         term = currentTerm;
         checksBeganAt = began;

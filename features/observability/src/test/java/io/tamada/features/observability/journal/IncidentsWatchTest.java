@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.lease.LeaseTiming;
 import io.tamada.core.loop.Snapshot;
+import io.tamada.core.membership.EtcdGenerations;
 import io.tamada.core.time.Monotonic;
 import io.tamada.features.api.ClusterScene;
 import io.tamada.platform.http.WebRequests;
@@ -26,6 +27,7 @@ class IncidentsWatchTest {
     private Duration clockStep = Duration.ZERO;
     private List<String> stopped = List.of();
     private List<String> unreachable = List.of();
+    private List<String> removed = List.of();
     private long term;
     private final Incidents incidents =
             new Incidents(
@@ -37,7 +39,11 @@ class IncidentsWatchTest {
                     () -> new Monotonic(clockNanos.addAndGet(clockStep.toNanos())),
                     new WebRequests());
     private final Incidents.Probes probes =
-            new Incidents.Probes(() -> stopped, () -> unreachable, () -> term);
+            new Incidents.Probes(
+                    () -> stopped,
+                    () -> unreachable,
+                    endpoints -> endpoints.stream().filter(it -> !removed.contains(it)).toList(),
+                    () -> term);
 
     IncidentsWatchTest() {
         cycle();
@@ -110,9 +116,32 @@ class IncidentsWatchTest {
     }
 
     @Test
+    void aMemberThatWasRemovedFromEtcdIsNoIncident() throws InterruptedException {
+        lead();
+        removed = List.of("etcd-2:2379");
+        unreachable = removed;
+        assertThat(poll()).isEmpty();
+        unreachable = List.of("etcd-2:2379", "etcd-3:2379");
+        assertThat(poll()).singleElement().asString().endsWith("unreachable: etcd-3:2379");
+    }
+
+    @Test
+    void aRecoveryOfEtcdIsNoElection() throws InterruptedException {
+        lead();
+        term = 4;
+        assertThat(poll()).isEmpty();
+        term = EtcdGenerations.NONE.recovering(1_800_000_000_000L, 7).pendingRaftTerm() + 1;
+        assertThat(poll()).isEmpty();
+        term++;
+        assertThat(poll()).singleElement().asString().startsWith("etcd_election");
+    }
+
+    @Test
     void aPauseThatBeginsDuringTheChecksIsNoticed() throws InterruptedException {
         long pause = Duration.ofSeconds(5).toNanos();
-        incidents.poll(new Incidents.Probes(List::of, List::of, () -> clockNanos.addAndGet(pause)));
+        incidents.poll(
+                new Incidents.Probes(
+                        List::of, List::of, it -> it, () -> clockNanos.addAndGet(pause)));
         assertThat(poll()).singleElement().asString().endsWith("the pause lasted at least 4998 ms");
     }
 
