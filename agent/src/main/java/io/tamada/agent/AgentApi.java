@@ -13,6 +13,7 @@ import io.tamada.node.NodeServices;
 import io.tamada.platform.http.WebRequests;
 import io.tamada.platform.log.AgentLog;
 import io.tamada.postgres.LinuxPostgresControl;
+import io.tamada.postgres.config.RestartCheck;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.AgentFacts;
 import io.tamada.rest.RestServer;
@@ -25,6 +26,7 @@ import io.tamada.rest.control.TrialStartCheck;
 import io.tamada.rest.http.FailsafeApi;
 import io.tamada.rest.http.ReadApi;
 import io.tamada.rest.peer.HttpPeerProbe;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +77,7 @@ final class AgentApi {
                                 new HttpPeerProbe(SettingsMapping.peers(shared.settings.get())),
                                 shared.serverRequests,
                                 new ServerConfigCheck(shared.settings, postgres),
-                                new TrialStartCheck(() -> postgres.restartCheck().whyNoStart()),
+                                new TrialStartCheck(() -> trialStart(postgres.restartCheck())),
                                 shared.clock,
                                 shared.waker::wake,
                                 reload,
@@ -96,6 +98,14 @@ final class AgentApi {
             server.provide(node.handshakes());
         }
         return server;
+    }
+
+    private static TrialStartCheck.TrialStartResult trialStart(RestartCheck check)
+            throws IOException, InterruptedException {
+        List<String> problems = check.whyNoStart();
+        // A problem may also prevent the check of the parameters.
+        List<String> ignored = problems.isEmpty() ? check.ignored() : List.of();
+        return new TrialStartCheck.TrialStartResult(problems, ignored, null);
     }
 
     static AccessPort access(SharedState shared, RunningFeatures features) {

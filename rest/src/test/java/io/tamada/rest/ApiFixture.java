@@ -409,7 +409,8 @@ public final class ApiFixture implements TimeSource {
                         return unknownKeys;
                     }
                 },
-                new TrialStartCheck(() -> trialStart.call()),
+                new TrialStartCheck(() ->
+                        new TrialStartCheck.TrialStartResult(trialStart.call(), List.of(), null)),
                 real,
                 () -> wakes++,
                 () -> reloads++,

@@ -83,7 +83,7 @@ class StartCheckTest {
                     throw new IOException("disk full");
                 };
         assertThat(post("/start-check", "").body())
-                .isEqualTo("{\"problems\":[],\"error\":\"disk full\"}");
+                .isEqualTo("{\"problems\":[],\"ignored\":[],\"error\":\"disk full\"}");
         assertRestarts("");
     }
 

@@ -7,7 +7,7 @@ import io.tamada.rest.control.TrialStartCheck;
 import java.util.List;
 import java.util.Map;
 
-/// Asks each member whether its server would start again.
+/// Asks each member whether its server would start again, and which parameters it omits.
 record StartChecks(Diagnosis diagnosis) {
 
     /// @param reported earlier answers; members that are unreachable or run Patroni are skipped.
@@ -44,6 +44,12 @@ record StartChecks(Diagnosis diagnosis) {
                                     "fix this before the server stops"));
         } else {
             diagnosis.ok(about, "the trial start found no problem");
+        }
+        for (String reason : result == null ? List.<String>of() : result.ignored()) {
+            diagnosis.warn(
+                    member + ", parameters",
+                    "a setting has no effect: " + reason,
+                    "correct or remove it with tamada config edit, or in that member's configuration file");
         }
     }
 }

@@ -24,4 +24,16 @@ class StartChecksTest {
                         "WARN  c, next start: not checked: disk full",
                         "WARN  d, next start: not checked: no auth header received; run tamada doctor on a node, or with the credentials of the REST API");
     }
+
+    @Test
+    void aParameterThatAMemberOmitsIsAWarning() {
+        Diagnosis diagnosis = new Diagnosis();
+        String body = "{\"problems\":[],\"ignored\":[\"unrecognized parameter work_men\"]}";
+        new StartChecks(diagnosis).report("a", new MemberApiResponse(200, body));
+        assertThat(diagnosis.text().lines().skip(1))
+                .singleElement()
+                .asString()
+                .startsWith("WARN  a, parameters:")
+                .contains("work_men", "tamada config edit");
+    }
 }

@@ -73,7 +73,7 @@ public final class RestartCheck {
                 reasons.add("the directory " + data.resolve(name) + " is missing");
             }
         }
-        boolean isStandby = Files.exists(data.resolve("standby.signal"));
+        boolean isStandby = isStandby();
         PostgresSection wanted = configuration.dynamic().ofServer(isStandby);
         String lost =
                 wanted.customConf() == null ? new BaseConfiguration(settings).whyLost() : null;
@@ -86,8 +86,7 @@ public final class RestartCheck {
                 .noneMatch(RestartCheck::canListenOn)) {
             reasons.add("postgresql.listen: " + addresses + " is not an address of this machine");
         }
-        ServerParameters all =
-                ServerParameters.of(settings, wanted, Map.of(), directory.serverMajor());
+        ServerParameters all = parameters(wanted);
         reasons.addAll(
                 StartTrial.ofNextStart(
                         settings,
@@ -96,6 +95,22 @@ public final class RestartCheck {
                         wanted,
                         isStandby));
         return reasons;
+    }
+
+    /// Returns a sentence for each configured parameter that is omitted, because the server does
+    /// not know its name or rejects its value.
+    public List<String> ignored() throws IOException, InterruptedException {
+        PostgresSection wanted = configuration.dynamic().ofServer(isStandby());
+        return List.copyOf(parameterCheck.refused(parameters(wanted).all()).values());
+    }
+
+    private boolean isStandby() {
+        return Files.exists(settings.dataDirectory().resolve("standby.signal"));
+    }
+
+    private ServerParameters parameters(PostgresSection wanted)
+            throws IOException, InterruptedException {
+        return ServerParameters.of(settings, wanted, Map.of(), directory.serverMajor());
     }
 
     private static boolean canListenOn(String address) {

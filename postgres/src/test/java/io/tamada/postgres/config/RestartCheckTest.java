@@ -83,6 +83,8 @@ class RestartCheckTest {
                         "node-a",
                         TestInstance.parameters(
                                 Map.of(
+                                        "wrok_mem",
+                                        "8MB",
                                         "ssl",
                                         "on",
                                         "ssl_key_file",
@@ -95,6 +97,8 @@ class RestartCheckTest {
             Path data = node.settings.dataDirectory();
             String started = node.awaitStatus(_ -> true).postmasterStart();
             assertThat(node.control.restartCheck().whyNoStart()).isEmpty();
+            assertThat(node.control.restartCheck().ignored())
+                    .containsExactly("unrecognized configuration parameter \"wrok_mem\"");
 
             chmod(key, "rw-r--r--");
             assertFound(node, "server.key\" has group or world access");

@@ -1,7 +1,6 @@
 package io.tamada.rest.control;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -23,11 +22,13 @@ public final class TrialStartCheck {
     /// The result of a start check.
     ///
     /// @param problems why the server would not start; empty if it would, or if that is not known.
+    /// @param ignored the server's reason for each configured parameter that the agent omits.
     /// @param error why the check gave no result; null if it gave one.
-    public record TrialStartResult(List<String> problems, @Nullable String error) {
+    public record TrialStartResult(
+            List<String> problems, List<String> ignored, @Nullable String error) {
 
         static TrialStartResult unknown(String error) {
-            return new TrialStartResult(List.of(), error);
+            return new TrialStartResult(List.of(), List.of(), error);
         }
 
         /// Reads the response of a member; null if it is not the result of a start check, as from
@@ -37,14 +38,18 @@ public final class TrialStartCheck {
             if (json == null || !json.path("problems").isArray()) {
                 return null;
             }
-            List<String> problems = new ArrayList<>();
-            json.path("problems").forEach(problem -> problems.add(problem.asString("")));
-            return new TrialStartResult(problems, JsonBody.text(json, "error"));
+            return new TrialStartResult(
+                    texts(json, "problems"), texts(json, "ignored"), JsonBody.text(json, "error"));
+        }
+
+        private static List<String> texts(ObjectNode json, String field) {
+            return json.path(field).valueStream().map(text -> text.asString("")).toList();
         }
 
         String json() {
             ObjectNode json = JsonBody.empty();
             problems.forEach(json.putArray("problems")::add);
+            ignored.forEach(json.putArray("ignored")::add);
             if (error != null) {
                 json.put("error", error);
             }
@@ -60,19 +65,17 @@ public final class TrialStartCheck {
         }
     }
 
-    private final Callable<List<String>> trial;
-    private @Nullable FutureTask<List<String>> running;
+    private final Callable<TrialStartResult> trial;
+    private @Nullable FutureTask<TrialStartResult> running;
 
-    /// @param trial returns the reasons why the server would not start, and throws if it cannot
-    ///     tell.
-    public TrialStartCheck(Callable<List<String>> trial) {
+    /// @param trial throws if it gives no result.
+    public TrialStartCheck(Callable<TrialStartResult> trial) {
         this.trial = trial;
     }
 
     TrialStartResult run(Duration timeout) {
         try {
-            return new TrialStartResult(
-                    begin().get(timeout.toMillis(), TimeUnit.MILLISECONDS), null);
+            return begin().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             return TrialStartResult.unknown(
                     String.valueOf(
@@ -86,8 +89,8 @@ public final class TrialStartCheck {
         }
     }
 
-    private synchronized FutureTask<List<String>> begin() {
-        FutureTask<List<String>> task = running;
+    private synchronized FutureTask<TrialStartResult> begin() {
+        FutureTask<TrialStartResult> task = running;
         if (task == null || task.isDone()) {
             task = new FutureTask<>(trial);
             running = task;
