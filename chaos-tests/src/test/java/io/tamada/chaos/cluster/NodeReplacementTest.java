@@ -48,11 +48,17 @@ class NodeReplacementTest {
         nodes.awaitMembership(1, "db1 voter", "db2 voter", "db3 voter");
         assertRefused(nodes.tamada(3, "leave", "db1"), "db1 is the leader");
         assertRefused(nodes.tamada(3, "leave", "db2"), "db2 still answers");
+        Result needless = nodes.tamada(3, "recover-etcd", "--yes");
+        assertRefused(needless, "no recovery is needed");
+        assertThat(needless.output()).doesNotContain(WARNING);
 
+        nodes.succeed(1, "edit-config", "--force", "-p", "wrok_mem=8MB");
         nodes.powerOff(2);
         nodes.add(4, "--join=" + TestMachines.host(1));
         nodes.await(4, IN_RECOVERY, "t");
-        assertThat(nodes.tamada(1, "doctor").output()).contains("tamada node remove db2");
+        assertThat(nodes.tamada(1, "doctor").output())
+                .contains("tamada node remove db2")
+                .containsPattern("WARN +db1, parameters: .*wrok_mem");
         assertThat(nodes.succeed(4, "leave", "db2")).contains("etcd has 3 voting members");
         nodes.await(1, SLOTS, "db3,db4");
         assertThat(nodes.succeed(3, "list")).doesNotContain("db2");

@@ -10,6 +10,7 @@ import io.tamada.command.OperatorIdentity;
 import io.tamada.config.AgentSettings;
 import io.tamada.node.NodeVolume;
 import io.tamada.node.OperatorRequest;
+import io.tamada.node.OperatorRequest.OperatorResponse;
 import io.tamada.node.RecoveryWarning;
 import io.tamada.platform.os.FileFailure;
 import java.io.BufferedReader;
@@ -17,7 +18,9 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,6 +44,10 @@ import picocli.CommandLine.Option;
             "  tamada node recover-etcd --yes"
         })
 public final class RecoverEtcdCommand extends DcsCommand {
+
+    /// A node whose etcd is running refuses within this time, before the operator is warned and
+    /// prompted. The recovery itself repeats the checks, so it need not wait for a slow one.
+    private static final Duration EARLY_REFUSAL_AWAITED = Duration.ofSeconds(3);
 
     @Option(
             names = {"-y", "--yes"},
@@ -75,30 +82,25 @@ public final class RecoverEtcdCommand extends DcsCommand {
                     "found no node with managed etcd in %s; run this command on such a node, or name its configuration file with -c FILE"
                             .formatted(volume));
         }
-        String warning = RecoveryWarning.of(agent);
-        if (!warning.isEmpty()) {
-            warn(warning);
-        }
         try {
-            if (!yes && !force && !isDryRun && !isSure(volume)) {
-                throw CommandException.bare(1, "Aborted!");
+            OperatorRequest check = OperatorRequest.checkRecovery(volume);
+            OperatorResponse answer =
+                    ask(check, isDryRun ? OperatorRequest.RECOVERY_AWAITED : EARLY_REFUSAL_AWAITED);
+            String warning = RecoveryWarning.of(agent);
+            if (!warning.isEmpty()) {
+                warn(warning);
             }
-            OperatorRequest request =
-                    isDryRun
-                            ? OperatorRequest.checkRecovery(volume)
-                            : OperatorRequest.recoverEtcd(volume);
-            request.forget();
-            request.submit(force || skipsChecks, OperatorIdentity.name());
-            OperatorRequest.OperatorResponse answer =
-                    request.awaitResponse(OperatorRequest.RECOVERY_AWAITED);
-            request.forget();
+            if (!isDryRun) {
+                if (!yes && !force && !isSure(volume)) {
+                    throw CommandException.bare(1, "Aborted!");
+                }
+                answer = ask(OperatorRequest.recoverEtcd(volume), OperatorRequest.RECOVERY_AWAITED);
+            }
             if (answer == null) {
                 throw CommandException.bare(
                         1,
                         "the node in %s did not respond; check that it is running, and see its log"
                                 .formatted(volume));
-            } else if (!answer.done()) {
-                throw CommandException.bare(1, answer.message());
             }
             printLine(answer.message());
             if (isDryRun) {
@@ -107,6 +109,21 @@ public final class RecoverEtcdCommand extends DcsCommand {
         } catch (IOException failure) {
             throw CommandException.bare(1, FileFailure.text(failure));
         }
+    }
+
+    /// Returns the node's consent, or null if it does not respond in time.
+    ///
+    /// @throws CommandException if the node refuses.
+    private @Nullable OperatorResponse ask(OperatorRequest request, Duration timeout)
+            throws CommandException, IOException, InterruptedException {
+        request.forget();
+        request.submit(force || skipsChecks, OperatorIdentity.name());
+        OperatorResponse answer = request.awaitResponse(timeout);
+        request.forget();
+        if (answer != null && !answer.done()) {
+            throw CommandException.bare(1, answer.message());
+        }
+        return answer;
     }
 
     private static boolean isSure(Path volume) throws IOException {
