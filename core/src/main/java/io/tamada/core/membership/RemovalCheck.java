@@ -122,8 +122,9 @@ public final class RemovalCheck {
                 name
                         + " still answers. "
                         + (managed
-                                ? "To remove a running node, run tamada node remove, without a name, on"
-                                        + " that node."
+                                ? "No lost node of that name is left to remove. To remove the"
+                                        + " running node, run tamada node remove, without a name,"
+                                        + " on that node."
                                 : "Stop and disable its service first, then run this command"
                                         + " again."));
     }
