@@ -44,17 +44,7 @@ public final class MajorityAdvice {
 
     /// Returns the advice as a clause, for the hints of `doctor`.
     public static String hint(@Nullable AgentSettings agent) {
-        if (agent == null) {
-            return HINT;
-        }
-        if (isJoining(agent)) {
-            return JOINING_HINT;
-        }
-        if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
-            return LONE_HINT;
-        }
-        String roles = lastRoles(agent);
-        return roles == null ? HINT : HINT + "; when this node last reached etcd, " + roles;
+        return agent == null ? HINT : adviceFor(agent).hint();
     }
 
     /// Returns the message of the failure, followed by the advice if it applies.
@@ -67,17 +57,25 @@ public final class MajorityAdvice {
         if (agent == null || !NodeVolume.hasNode(NodeVolume.of(agent))) {
             return String.valueOf(failure.getMessage());
         }
+        return failure.getMessage() + "\n" + adviceFor(agent).text();
+    }
+
+    /// The same advice as a clause and as sentences.
+    private record EtcdOutageAdvice(String hint, String text) {}
+
+    private static EtcdOutageAdvice adviceFor(AgentSettings agent) {
         if (isJoining(agent)) {
-            return failure.getMessage() + "\n" + JOINING_TEXT;
+            return new EtcdOutageAdvice(JOINING_HINT, JOINING_TEXT);
         }
         if (NodeVolume.isOnlyEtcdMember(NodeVolume.of(agent))) {
-            return failure.getMessage() + "\n" + LONE_TEXT;
+            return new EtcdOutageAdvice(LONE_HINT, LONE_TEXT);
         }
         String roles = lastRoles(agent);
-        return failure.getMessage()
-                + "\n"
-                + TEXT
-                + (roles == null ? "" : "\nWhen this node last reached etcd, %s.".formatted(roles));
+        return roles == null
+                ? new EtcdOutageAdvice(HINT, TEXT)
+                : new EtcdOutageAdvice(
+                        HINT + "; when this node last reached etcd, " + roles,
+                        TEXT + "\nWhen this node last reached etcd, %s.".formatted(roles));
     }
 
     /// A node with a record of its PostgreSQL cluster has joined, even if its etcd files are lost.
