@@ -78,7 +78,7 @@
     <graphql-java.version>26.2</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
     <jackson.version>3.3.1</jackson.version>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <junixsocket.version>2.11.1</junixsocket.version>
@@ -354,7 +354,7 @@
         <!-- gRPC would select the variant for Android. -->
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
