@@ -111,7 +111,7 @@ public final class RecoverEtcdCommand extends DcsCommand {
         }
     }
 
-    /// Returns the node's consent, or null if it does not respond in time.
+    /// Returns the node's response, or null if it does not respond in time.
     ///
     /// @throws CommandException if the node refuses.
     private @Nullable OperatorResponse ask(OperatorRequest request, Duration timeout)
