@@ -51,6 +51,8 @@ class NodeReplacementTest {
         Result needless = nodes.tamada(3, "recover-etcd", "--yes");
         assertRefused(needless, "no recovery is needed");
         assertThat(needless.output()).doesNotContain(WARNING);
+        assertThat(nodes.tamada(3, "recover-etcd", "--dry-run").output())
+                .contains(WARNING, "no recovery is needed");
 
         nodes.succeed(1, "edit-config", "--force", "-p", "wrok_mem=8MB");
         nodes.powerOff(2);

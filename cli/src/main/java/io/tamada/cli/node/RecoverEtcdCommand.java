@@ -84,18 +84,20 @@ public final class RecoverEtcdCommand extends DcsCommand {
         }
         try {
             OperatorRequest check = OperatorRequest.checkRecovery(volume);
-            OperatorResponse answer =
-                    ask(check, isDryRun ? OperatorRequest.RECOVERY_AWAITED : EARLY_REFUSAL_AWAITED);
+            if (!isDryRun) {
+                ask(check, EARLY_REFUSAL_AWAITED);
+            }
             String warning = RecoveryWarning.of(agent);
             if (!warning.isEmpty()) {
                 warn(warning);
             }
-            if (!isDryRun) {
-                if (!yes && !force && !isSure(volume)) {
-                    throw CommandException.bare(1, "Aborted!");
-                }
-                answer = ask(OperatorRequest.recoverEtcd(volume), OperatorRequest.RECOVERY_AWAITED);
+            if (!isDryRun && !yes && !force && !isSure(volume)) {
+                throw CommandException.bare(1, "Aborted!");
             }
+            OperatorResponse answer =
+                    ask(
+                            isDryRun ? check : OperatorRequest.recoverEtcd(volume),
+                            OperatorRequest.RECOVERY_AWAITED);
             if (answer == null) {
                 throw CommandException.bare(
                         1,
