@@ -96,7 +96,7 @@ final class ConfigTrial {
     }
 
     private static List<String> texts(JsonNode array) {
-        return array.valueStream().map(text -> Quoting.printable(text.asString(""))).toList();
+        return JsonBody.texts(array).stream().map(Quoting::printable).toList();
     }
 
     private static JsonNode hba(String json) {

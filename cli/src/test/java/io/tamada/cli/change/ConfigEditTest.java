@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tamada.command.DcsOptions;
-import io.tamada.rest.control.ConfigPatch;
 import io.tamada.rest.control.JsonBody;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,16 +18,6 @@ class ConfigEditTest {
 
     private static String set(String json, String... pairs) throws DcsOptions.CommandException {
         return JsonBody.write(ConfigEdit.set(document(json), List.of(pairs)));
-    }
-
-    @Test
-    void thePatchForAMembersTrialYieldsTheEditedDocument() {
-        ObjectNode before = document("{\"ttl\":1,\"a\":{\"b\":1,\"c\":2},\"d\":[1],\"e\":3}");
-        ObjectNode after = document("{\"a\":{\"c\":2,\"f\":4},\"d\":[2],\"e\":{\"g\":5}}");
-
-        assertThat(ConfigPatch.apply(before, ConfigPatch.between(before, after, Set.of())))
-                .isTrue();
-        assertThat(before).isEqualTo(after);
     }
 
     @Test

@@ -39,11 +39,9 @@ public final class TrialStartCheck {
                 return null;
             }
             return new TrialStartResult(
-                    texts(json, "problems"), texts(json, "ignored"), JsonBody.text(json, "error"));
-        }
-
-        private static List<String> texts(ObjectNode json, String field) {
-            return json.path(field).valueStream().map(text -> text.asString("")).toList();
+                    JsonBody.texts(json.path("problems")),
+                    JsonBody.texts(json.path("ignored")),
+                    JsonBody.text(json, "error"));
         }
 
         String json() {
