@@ -51,8 +51,9 @@ class NodeReplacementTest {
         Result needless = nodes.tamada(3, "recover-etcd", "--yes");
         assertRefused(needless, "no recovery is needed");
         assertThat(needless.output()).doesNotContain(WARNING);
-        assertThat(nodes.tamada(3, "recover-etcd", "--dry-run").output())
-                .contains(WARNING, "no recovery is needed");
+        Result dryRun = nodes.tamada(3, "recover-etcd", "--dry-run");
+        assertRefused(dryRun, "no recovery is needed");
+        assertThat(dryRun.output()).contains(WARNING);
 
         nodes.succeed(1, "edit-config", "--force", "-p", "wrok_mem=8MB");
         nodes.powerOff(2);
