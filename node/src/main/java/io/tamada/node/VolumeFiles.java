@@ -131,8 +131,8 @@ final class VolumeFiles implements NodeFiles {
                     new EtcdMember(
                             member.path("id").asLong(0),
                             member.path("name").asString(""),
-                            texts(member.path("peer_urls")),
-                            texts(member.path("client_urls")),
+                            Json.texts(member.path("peer_urls")),
+                            Json.texts(member.path("client_urls")),
                             member.path("learner").asBoolean(false)));
         }
         List<KnownNode> nodes = new ArrayList<>();
@@ -158,11 +158,5 @@ final class VolumeFiles implements NodeFiles {
                         generations.path("own").asLong(0),
                         generations.path("newest").asLong(0),
                         generations.path("pending").asLong(0)));
-    }
-
-    private static List<String> texts(JsonNode list) {
-        List<String> texts = new ArrayList<>();
-        list.forEach(text -> texts.add(text.asString("")));
-        return texts;
     }
 }

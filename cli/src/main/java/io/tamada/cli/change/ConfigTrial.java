@@ -15,6 +15,7 @@ import io.tamada.core.cluster.ConfiguredRole;
 import io.tamada.core.text.Quoting;
 import io.tamada.features.api.FeatureProvider;
 import io.tamada.features.api.InstalledFeatures;
+import io.tamada.platform.json.Json;
 import io.tamada.postgres.LocalParameters;
 import io.tamada.postgres.settings.InstanceSettings;
 import io.tamada.rest.api.ApiJson;
@@ -96,7 +97,7 @@ final class ConfigTrial {
     }
 
     private static List<String> texts(JsonNode array) {
-        return JsonBody.texts(array).stream().map(Quoting::printable).toList();
+        return Json.texts(array).stream().map(Quoting::printable).toList();
     }
 
     private static JsonNode hba(String json) {

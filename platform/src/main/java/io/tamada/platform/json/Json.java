@@ -1,6 +1,7 @@
 package io.tamada.platform.json;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonFactory;
@@ -26,6 +27,11 @@ public final class Json {
     /// @throws IOException if the text is not JSON.
     public static JsonNode tree(String text) throws IOException {
         return checked(() -> MAPPER.readTree(text));
+    }
+
+    /// Returns the elements of an array as text; empty if the node is missing.
+    public static List<String> texts(JsonNode array) {
+        return array.valueStream().map(text -> text.asString("")).toList();
     }
 
     /// Runs a call of Jackson for a caller that handles malformed JSON like an unreadable file.

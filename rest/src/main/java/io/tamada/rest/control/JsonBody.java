@@ -3,7 +3,6 @@ package io.tamada.rest.control;
 import io.tamada.core.cluster.BooleanSetting;
 import io.tamada.platform.json.BoundedJson;
 import io.tamada.rest.api.ApiJson;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -82,11 +81,6 @@ public final class JsonBody {
             return null;
         }
         return node.asString("");
-    }
-
-    /// Returns the elements of an array as text; empty if the node is missing.
-    public static List<String> texts(JsonNode array) {
-        return array.valueStream().map(text -> text.asString("")).toList();
     }
 
     /// The first field that is a list or an object; null when there is none.

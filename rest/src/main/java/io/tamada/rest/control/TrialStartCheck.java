@@ -1,5 +1,6 @@
 package io.tamada.rest.control;
 
+import io.tamada.platform.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,8 +40,8 @@ public final class TrialStartCheck {
                 return null;
             }
             return new TrialStartResult(
-                    JsonBody.texts(json.path("problems")),
-                    JsonBody.texts(json.path("ignored")),
+                    Json.texts(json.path("problems")),
+                    Json.texts(json.path("ignored")),
                     JsonBody.text(json, "error"));
         }
 
