@@ -41,6 +41,8 @@ public final class EtcdSpaceReclaimer {
     /// The size of the largest database of a voting member since etcd is full.
     private long fullBytes;
 
+    private boolean urgent;
+
     /// Creates the reclaimer.
     ///
     /// @param worthBytes a member is defragmented when this many bytes, and more than half of its
@@ -74,18 +76,26 @@ public final class EtcdSpaceReclaimer {
         }
     }
 
+    /// Whether the next step should follow soon even if the last one has done nothing. That is so
+    /// while etcd is full, unless a defragmentation has failed or lacks disk space.
+    public boolean isUrgent() {
+        return urgent;
+    }
+
     /// Takes at most one step. It does nothing while a member is unreachable, because a member
     /// cannot serve requests while it is defragmented.
     ///
     /// @return what was done; null if nothing needs to be done or can be done.
     public @Nullable String step() {
-        List<Database> all = inspect();
-        if (all == null
-                || !(maintenance.alarms(TIMEOUT)
-                        instanceof EtcdResult.Done<List<Alarm>>(var alarms))) {
+        if (!(maintenance.alarms(TIMEOUT) instanceof EtcdResult.Done<List<Alarm>>(var alarms))) {
             return null;
         }
         boolean isFull = alarms.stream().anyMatch(alarm -> alarm.kind().equals("NOSPACE"));
+        urgent = isFull;
+        List<Database> all = inspect();
+        if (all == null) {
+            return null;
+        }
         List<Database> voters = all.stream().filter(d -> !d.member().learner()).toList();
         if (!isFull) {
             relieved.clear();
@@ -133,6 +143,7 @@ public final class EtcdSpaceReclaimer {
                 database.url(),
                 (copyBytes + RESERVE_BYTES) >> 20,
                 free >> 20);
+        urgent = false;
         return false;
     }
 
@@ -143,7 +154,8 @@ public final class EtcdSpaceReclaimer {
         for (Database voter : voters) {
             // A refusal means that there is no older revision.
             if (maintenance.compact(voter.url(), revision, DEFRAGMENTATION_TIMEOUT)
-                    instanceof EtcdResult.Unknown) {
+                    instanceof EtcdResult.Unknown<Boolean>(var reason)) {
+                LOG.warn("etcd is out of space, and has not confirmed a compaction: {}", reason);
                 return false;
             }
         }
@@ -223,6 +235,7 @@ public final class EtcdSpaceReclaimer {
         String done = "defragmented etcd's database at " + database.url();
         if (!(response instanceof EtcdResult.Done)) {
             LOG.warn("etcd's database at {} was not defragmented: {}", database.url(), response);
+            urgent = false;
             return null;
         }
         relieved.add(database.member().id());

@@ -7,6 +7,7 @@ import io.tamada.core.port.EtcdCluster.EtcdResult;
 import io.tamada.core.port.EtcdCluster.Members;
 import io.tamada.dcs.EtcdSpaceReclaimer;
 import java.time.Duration;
+import java.util.Comparator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,30 +40,36 @@ final class EtcdMaintenanceLoop implements AutoCloseable {
 
     private void run() {
         while (!Thread.currentThread().isInterrupted()) {
-            String done = null;
+            boolean continuesSoon = false;
             try {
-                done = isOurs() ? upkeep.step() : null;
+                continuesSoon = step();
             } catch (RuntimeException bug) {
                 LOG.error(
                         "reclaiming space in etcd failed because of a bug; it will be retried",
                         bug);
             }
             try {
-                Thread.sleep(done == null ? INTERVAL : CONTINUE_DELAY);
+                Thread.sleep(continuesSoon ? CONTINUE_DELAY : INTERVAL);
             } catch (InterruptedException closing) {
                 return;
             }
         }
     }
 
-    private boolean isOurs() {
-        EtcdMember first = null;
-        if (cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>(Members members)) {
-            for (EtcdMember member : members.members()) {
-                first = first == null || member.id() < first.id() ? member : first;
-            }
+    /// Returns whether the next step should follow soon. Compaction and defragmentation slow etcd
+    /// down, so a timeout is likely while it is full, and must not cost a whole interval.
+    private boolean step() {
+        if (!(cluster.members(TIMEOUT) instanceof EtcdResult.Done<Members>(Members members))) {
+            return upkeep.isUrgent();
         }
-        return first != null && first.name().equals(self.value());
+        return isOurs(members) && (upkeep.step() != null || upkeep.isUrgent());
+    }
+
+    private boolean isOurs(Members members) {
+        return members.members().stream()
+                .min(Comparator.comparingLong(EtcdMember::id))
+                .filter(first -> first.name().equals(self.value()))
+                .isPresent();
     }
 
     @Override

@@ -49,6 +49,7 @@ final class EtcdUpkeepTest {
                             SNAPSHOT_COUNT,
                             _ -> free.get());
             assertThat(upkeep.step()).as("nothing to do").isNull();
+            assertThat(upkeep.isUrgent()).isFalse();
             while (write(etcd, LARGE) instanceof KvResult.Answered) {
                 // Until it is full.
             }
@@ -59,7 +60,17 @@ final class EtcdUpkeepTest {
             // As after two clients were refused at once, by different members.
             servers.forEach(EtcdUpkeepTest::raiseAlarm);
             assertThat(upkeep.step()).as("no disk has room for a copy").isNull();
+            assertThat(upkeep.isUrgent()).as("only an operator can free the disk").isFalse();
             free.set(1L << 30);
+
+            EtcdServer follower = servers.getLast().isLeader() ? servers.get(1) : servers.getLast();
+            follower.freeze();
+            try {
+                assertThat(upkeep.step()).as("a member does not answer").isNull();
+            } finally {
+                follower.thaw();
+            }
+            assertThat(upkeep.isUrgent()).as("a timeout is retried soon").isTrue();
 
             List<String> done = new ArrayList<>();
             for (int i = 0;
@@ -71,6 +82,7 @@ final class EtcdUpkeepTest {
             assertThat(done).filteredOn(step -> step.startsWith("defragmented")).hasSize(3);
             assertThat(done).anyMatch(step -> step.startsWith("moved"));
             assertThat(upkeep.step()).isNull();
+            assertThat(upkeep.isUrgent()).isFalse();
         } finally {
             servers.forEach(EtcdServer::close);
         }
