@@ -53,6 +53,35 @@ class BootstrapTest {
     }
 
     @Test
+    void aBootstrapThatHasFailedIsFinishedAfterItsClaimHasExpired() {
+        TestCluster cluster = CLUSTERS.planned(ClusterPlan.threeNodes().withNodes(1));
+        TestNode node = cluster.node("node1");
+        String failing = "post_bootstrap: /bin/false";
+        node.editConfig(text -> text.replace("bootstrap:\n", "bootstrap:\n  " + failing + "\n"));
+        cluster.start();
+        assertThat(node.agent().exitWithin(TestCluster.BOOTSTRAP)).isEqualTo(1);
+        assertThat(node.agent().output()).contains("post_bootstrap failed");
+        Await.until(
+                "the leader lock to expire",
+                TestCluster.BOOTSTRAP,
+                () -> cluster.etcd().value(cluster.key("leader")).isEmpty(),
+                () -> node.agentTail(20));
+
+        node.editConfig(
+                text -> text.replace(failing, "post_bootstrap: psql -c 'CREATE TABLE hooked ()'"));
+        node.start();
+        cluster.awaitOnePrimaryAndStreaming(1, TestCluster.BOOTSTRAP);
+
+        assertThat(Sql.peek(node.postgresPort(), "SELECT count(*) FROM hooked")).isEqualTo("0");
+        assertThat(
+                        Sql.peek(
+                                node.postgresPort(),
+                                "SELECT count(*) FROM pg_roles"
+                                        + " WHERE rolreplication AND NOT rolsuper"))
+                .isEqualTo("1");
+    }
+
+    @Test
     void patronictlListsMembersRolesStatesTimelinesAndLag() throws Exception {
         TestCluster cluster = CLUSTERS.healthy(ClusterPlan.threeNodes());
         TestNode primary = cluster.awaitOnePrimaryAndStreaming(3, TestCluster.BOOTSTRAP);

@@ -18,6 +18,7 @@ final class Invariants {
 
     private final SimWorld world;
     private final Bytes leaderKey;
+    private final Bytes initializeKey;
     private final Excuses excuses;
     private @Nullable String leader;
     private @Nullable String lastLeader;
@@ -49,14 +50,16 @@ final class Invariants {
         Arrays.fill(lastTermUntilNanos, Long.MIN_VALUE / 2);
         grantedUntilNanos = lastTermUntilNanos.clone();
         lastLeading = new SimAgent[lastTermUntilNanos.length];
-        this.leaderKey =
-                Bytes.utf8(new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix() + "leader");
+        Bytes prefix = new ClusterKeys(SimWorld.NAMESPACE, SimWorld.SCOPE).prefix();
+        this.leaderKey = Bytes.utf8(prefix + "leader");
+        this.initializeKey = Bytes.utf8(prefix + "initialize");
         this.excuses = new Excuses(world);
         this.failovers = new Failovers(world);
         this.takeovers = new TakeoverInvariants(world);
         this.servers = new SimInstance.Server[world.nodes().size()];
         Arrays.fill(servers, SimInstance.Server.DOWN);
         world.etcd().watch(this::noteLeader);
+        world.etcd().watch(changes -> changes.forEach(this::checkRoles));
         for (Node node : world.nodes()) {
             SimInstance instance = node.instance();
             instance.onChange(() -> serverChanged(node));
@@ -78,6 +81,19 @@ final class Invariants {
                     world.report().leaderChanges++;
                     lastLeader = leader;
                 }
+            }
+        }
+    }
+
+    private void checkRoles(SimEtcd.Change change) {
+        if (!change.key().equals(initializeKey) || change.after() == null) {
+            return;
+        }
+        for (Node node : world.nodes()) {
+            if (node.instance().lacksRolesOf(change.after().text())) {
+                world.violation(
+                        Violation.Kind.INITIALIZED_WITHOUT_ROLES,
+                        "the bootstrap of " + node.name() + " is unfinished");
             }
         }
     }

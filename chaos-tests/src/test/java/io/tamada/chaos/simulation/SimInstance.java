@@ -87,6 +87,7 @@ final class SimInstance {
     private boolean standbySignal;
     private boolean knownHere;
     private boolean unused;
+    private boolean lacksRoles;
 
     /// Whether a server was a primary here since the directory was copied, rewound or last
     /// streamed.
@@ -267,7 +268,25 @@ final class SimInstance {
                         hasMinimum ? new Lsn(minRecoveryLsn) : null,
                         hasMinimum ? branch.timeline() : null);
         return new DataDirectory.Ready(
-                control, standbySignal, knownHere, DataDirectory.Backup.NONE, unused);
+                control, standbySignal, knownHere, DataDirectory.Backup.NONE, bootstrapStage());
+    }
+
+    private DataDirectory.BootstrapStage bootstrapStage() {
+        if (unused) {
+            return DataDirectory.BootstrapStage.UNUSED;
+        }
+        return lacksRoles
+                ? DataDirectory.BootstrapStage.PENDING
+                : DataDirectory.BootstrapStage.DONE;
+    }
+
+    /// Whether this member has created that system, and its bootstrap is unfinished.
+    boolean lacksRolesOf(String identifier) {
+        return lacksRoles && system != null && system.value().equals(identifier);
+    }
+
+    void provision() {
+        lacksRoles = false;
     }
 
     boolean isPromoting() {
@@ -471,6 +490,7 @@ final class SimInstance {
         standbySignal = false;
         knownHere = true;
         unused = true;
+        lacksRoles = true;
         hasLed = true;
         slots.clear();
     }
@@ -484,6 +504,7 @@ final class SimInstance {
         branch.inherit(former, end);
         system = upgraded;
         unused = false;
+        lacksRoles = false;
         flushedLsn = end;
         writtenLsn = end;
         checkpointLsn = end - CHECKPOINT_RECORD_BYTES;
@@ -502,6 +523,7 @@ final class SimInstance {
     void wipe() {
         directory = Directory.EMPTY;
         unused = false;
+        lacksRoles = false;
         slots.clear();
         system = null;
     }
@@ -509,6 +531,7 @@ final class SimInstance {
     void interrupted(String operation) {
         directory = Directory.INTERRUPTED;
         unused = false;
+        lacksRoles = false;
         interruptedOperation = operation;
         SystemIdentifier known = system;
         if (known == null) {
@@ -601,7 +624,8 @@ final class SimInstance {
             branch.truncate(flushedLsn);
         }
         boolean own = branch.owner == node;
-        if (!own || !wasPrimary()) {
+        // No copy of an instance exists before its roles do, so its first timeline continues.
+        if (!own || !(wasPrimary() || lacksRoles)) {
             branch = new Branch(branch.number, branch, flushedLsn, node);
             world.timelines().created(branch);
         }

@@ -329,7 +329,13 @@ final class SimPostgres implements PostgresControl {
                 number,
                 ServerTask.TaskKind.PROVISION,
                 100 * MILLI,
-                () -> instance.server() == Server.PRIMARY ? null : "the server has gone");
+                () -> {
+                    if (instance.server() != Server.PRIMARY) {
+                        return "the server has gone";
+                    }
+                    instance.provision();
+                    return null;
+                });
     }
 
     private void startAsPrimary(long number) {

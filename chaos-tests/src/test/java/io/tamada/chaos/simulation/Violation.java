@@ -31,6 +31,8 @@ record Violation(long atNanos, Kind kind, String details) {
         SILENT_DIVERGENCE("I5"),
         /// After healing, the cluster did not become whole in time.
         NOT_WHOLE("I7"),
+        /// A new cluster was recorded as initialized before its roles were created.
+        INITIALIZED_WITHOUT_ROLES("I7"),
         /// Writes did not resume after failures that the cluster was said to tolerate.
         FAILURE_NOT_TOLERATED("I7"),
         /// A running primary that may have admitted clients is told to block them again.

@@ -238,8 +238,7 @@ final class LeaseHolderRules {
 
     static Decision promote(
             Observation seen, ClusterView view, DataDirectory.Ready data, ServerStatus status) {
-        boolean lives = isRecorded(seen, data);
-        if (view.initialization() instanceof Initialization.InProgress && !lives) {
+        if (isNewInstance(seen, view, data)) {
             // The new instance has to start as the primary that initdb created, with client
             // connections blocked.
             return Plans.stop(
@@ -459,7 +458,9 @@ final class LeaseHolderRules {
     private static Decision initialize(
             Observation seen, ClusterView view, DataDirectory.Ready data) {
         boolean provisioned = isProvisioned(seen);
-        boolean lives = view.initialization() instanceof Initialization.Absent;
+        boolean lives =
+                view.initialization() instanceof Initialization.Absent
+                        && !isNewInstance(seen, view, data);
         if (provisioned || lives) {
             return complete(
                     seen,
@@ -637,18 +638,27 @@ final class LeaseHolderRules {
         return record != null && data.control().system().equals(record.system());
     }
 
+    /// Returns whether the bootstrap of this instance is unfinished. The claim expires with its
+    /// lease, so the `initialize` key may be absent although the roles and hooks are still missing.
+    static boolean isNewInstance(Observation seen, ClusterView view, DataDirectory.Ready data) {
+        return !isRecorded(seen, data)
+                && switch (view.initialization()) {
+                    case Initialization.Done _ -> false;
+                    case Initialization.InProgress _ -> true;
+                    case Initialization.Absent() ->
+                            data.bootstrap() != DataDirectory.BootstrapStage.DONE;
+                };
+    }
+
     /// Starts the primary of a cluster that is not initialized in the DCS yet. Returns null for any
     /// other start.
     private static @Nullable Decision firstStart(
             Observation seen, ClusterView view, DataDirectory.Ready data) {
+        // An instance that initdb created was never a standby, even if it was started as one.
         boolean first =
-                switch (view.initialization()) {
-                    case Initialization.Done _ -> false;
-                    // An instance that initdb created was never a standby, even if it was started
-                    // as one.
-                    case Initialization.InProgress _ -> !isRecorded(seen, data);
-                    case Initialization.Absent() -> !data.standbySignal();
-                };
+                isNewInstance(seen, view, data)
+                        || (view.initialization() instanceof Initialization.Absent
+                                && !data.standbySignal());
         if (!first) {
             return null;
         }

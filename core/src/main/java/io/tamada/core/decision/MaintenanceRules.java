@@ -153,8 +153,13 @@ final class MaintenanceRules {
     /// Continues to maintain the synchronous standbys, the published WAL position and any missing
     /// slots, as Patroni does during a pause. No slot is dropped.
     private static Decision maintain(Observation seen, ClusterView view, ServerStatus status) {
-        if (view.initialization() instanceof Initialization.InProgress
-                && !LeaseHolderRules.isProvisioned(seen)) {
+        // Without the `config` key, a pause could not be ended, so it must not be awaited.
+        boolean isUnfinished =
+                view.initialization() instanceof Initialization.InProgress
+                        || (view.config() != null
+                                && seen.postgres().directory() instanceof DataDirectory.Ready own
+                                && LeaseHolderRules.isNewInstance(seen, view, own));
+        if (isUnfinished && !LeaseHolderRules.isProvisioned(seen)) {
             return new Decision(
                     RuleId.PAUSED_LEADER,
                     "the cluster is not initialized yet, and accepts no clients until"

@@ -59,14 +59,12 @@ public sealed interface DataDirectory {
     ///     only then may a standby be promoted while etcd has no record of the cluster.
     /// @param backup whether it is a backup that has yet to recover, whatever else is known of
     ///     this place.
-    /// @param unused whether initdb has made it here and it has never been a primary: nothing is
-    ///     lost with it.
     record Ready(
             ControlData control,
             boolean standbySignal,
             boolean knownHere,
             Backup backup,
-            boolean unused)
+            BootstrapStage bootstrap)
             implements DataDirectory {
 
         /// Creates an instance that is not a backup.
@@ -75,7 +73,11 @@ public sealed interface DataDirectory {
         }
 
         public Ready(ControlData control, boolean standbySignal, boolean knownHere, Backup backup) {
-            this(control, standbySignal, knownHere, backup, false);
+            this(control, standbySignal, knownHere, backup, BootstrapStage.DONE);
+        }
+
+        public boolean unused() {
+            return bootstrap == BootstrapStage.UNUSED;
         }
 
         /// Whether a primary has last run in this very directory. The control file of a copy is
@@ -88,6 +90,17 @@ public sealed interface DataDirectory {
         public boolean becomesPrimary() {
             return backup != Backup.NONE && !standbySignal;
         }
+    }
+
+    /// How far this member has come with an instance that it has created for a new cluster.
+    enum BootstrapStage {
+        /// initdb has created the instance, and it has never been a primary, so it has no user
+        /// data.
+        UNUSED,
+        /// The instance may have user data, but the roles and hooks of the bootstrap are missing.
+        PENDING,
+        /// The bootstrap is complete, or this member has not created the instance.
+        DONE
     }
 
     /// What the files of a backup say of how it is to recover (PostgreSQL manual, "Recovering Using

@@ -160,7 +160,7 @@ class BootstrapRulesTest {
                         false,
                         true,
                         DataDirectory.Backup.NONE,
-                        true);
+                        DataDirectory.BootstrapStage.UNUSED);
         Scene late = Scene.following().directory(unused).process(down());
         assertThat(commands(late.initialization(new Initialization.Done(OTHER_SYSTEM)).decide()))
                 .containsExactly(new PostgresCommand.Clone(B, AT_B));

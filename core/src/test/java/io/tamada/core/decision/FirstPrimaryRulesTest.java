@@ -4,6 +4,7 @@ import static io.tamada.core.Facts.A;
 import static io.tamada.core.Facts.SYSTEM;
 import static io.tamada.core.Facts.answering;
 import static io.tamada.core.Facts.config;
+import static io.tamada.core.Facts.control;
 import static io.tamada.core.Facts.down;
 import static io.tamada.core.Facts.failed;
 import static io.tamada.core.Facts.in;
@@ -25,10 +26,13 @@ import io.tamada.core.cluster.SynchronousMode;
 import io.tamada.core.lease.LeaderLease;
 import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ControlState;
+import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.postgres.DataDirectory.BootstrapStage;
 import io.tamada.core.postgres.PostgresCommand;
 import io.tamada.core.postgres.ServerTask.TaskKind;
 import io.tamada.core.postgres.StandbyNames;
 import io.tamada.core.postgres.StopMode;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Until the `initialize` key names a cluster another member may begin one of its own: nobody is
@@ -104,6 +108,42 @@ class FirstPrimaryRulesTest {
                 .containsExactly(new PostgresCommand.Stop(StopMode.FAST));
         scene.directory(standbyData(1, 100)).process(down());
         assertThat(commands(scene.decide())).containsExactly(BEHIND_THE_GATE, START);
+    }
+
+    @Test
+    void aBootstrapWhoseClaimHasExpiredIsFinishedBeforeTheKeyIsWritten() {
+        for (var stage : List.of(BootstrapStage.UNUSED, BootstrapStage.PENDING)) {
+            Scene scene = promoting().initialization(new Initialization.Absent()).recorded(null);
+            scene.directory(created(true, stage));
+            assertThat(commands(scene.decide()))
+                    .containsExactly(new PostgresCommand.Stop(StopMode.FAST));
+            assertThat(commands(scene.process(down()).decide()))
+                    .containsExactly(BEHIND_THE_GATE, START);
+            scene.directory(created(false, BootstrapStage.PENDING));
+            assertThat(scene.process(answering(primaryStatus(1, 200))).decide().plan())
+                    .contains(PROVISION)
+                    .doesNotContain(COMPLETE);
+            assertThat(scene.operation(succeeded(TaskKind.PROVISION)).decide().plan())
+                    .contains(COMPLETE);
+        }
+    }
+
+    /// Earlier releases could skip the roles and hooks, and such a cluster may have commits.
+    @Test
+    void aRecordedClusterWithAnUnfinishedBootstrapIsPromotedAsUsual() {
+        Scene scene = promoting().initialization(new Initialization.Absent()).recorded(SYSTEM);
+        assertThat(scene.directory(created(true, BootstrapStage.PENDING)).decide().plan())
+                .containsSubsequence(
+                        COMPLETE, new Action.Instance(new PostgresCommand.Promote(timeline(2))));
+    }
+
+    private static DataDirectory created(boolean standbySignal, BootstrapStage stage) {
+        return new DataDirectory.Ready(
+                control(ControlState.SHUT_DOWN, 1, 100),
+                standbySignal,
+                true,
+                DataDirectory.Backup.NONE,
+                stage);
     }
 
     @Test

@@ -319,7 +319,7 @@ public final class DirectoryWatch {
                         Files.exists(directory.resolve("standby.signal")),
                         knownHere,
                         backup.inspect(knownHere),
-                        state.isBootstrapUnused(directory));
+                        state.bootstrapStage(directory));
             }
         };
     }

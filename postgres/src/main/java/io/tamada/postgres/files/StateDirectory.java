@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.tamada.core.cluster.SystemIdentifier;
 import io.tamada.core.member.MemberName;
+import io.tamada.core.postgres.DataDirectory.BootstrapStage;
 import io.tamada.core.wal.Timeline;
 import io.tamada.platform.files.DurableFiles;
 import io.tamada.postgres.settings.PostgresBinDirectory;
@@ -177,10 +178,17 @@ public final class StateDirectory {
         return Files.exists(bootstrapFile());
     }
 
+    BootstrapStage bootstrapStage(Path data) {
+        if (isBootstrapUnused(data)) {
+            return BootstrapStage.UNUSED;
+        }
+        return isBootstrapPending() ? BootstrapStage.PENDING : BootstrapStage.DONE;
+    }
+
     /// Whether initdb has made the instance in this directory, and no server other than a standby
     /// has run on it since: a postmaster leaves its options. What `bootstrap.method` has restored
     /// is none of this kind.
-    boolean isBootstrapUnused(Path data) {
+    private boolean isBootstrapUnused(Path data) {
         return isBootstrapPending()
                 && !Files.exists(directory.resolve("restored"))
                 && (!Files.exists(data.resolve("postmaster.opts"))
