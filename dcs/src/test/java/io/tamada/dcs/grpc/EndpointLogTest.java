@@ -25,12 +25,16 @@ final class EndpointLogTest {
 
     private static final Logger LOG = Logger.getLogger(Endpoints.class.getName());
 
+    private final long testThread = Thread.currentThread().threadId();
     private final List<String> lines = new ArrayList<>();
     private final Handler listener =
             new Handler() {
                 @Override
                 public void publish(LogRecord line) {
-                    lines.add(new SimpleFormatter().formatMessage(line));
+                    // Other tests use the same logger at the same time.
+                    if (line.getLongThreadID() == testThread) {
+                        lines.add(new SimpleFormatter().formatMessage(line));
+                    }
                 }
 
                 @Override
