@@ -8,6 +8,7 @@ import io.tamada.core.postgres.ClientAdmission;
 import io.tamada.core.postgres.ControlData;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
+import io.tamada.core.postgres.DataDirectory.BootstrapStage;
 import io.tamada.core.postgres.RecoveryProgress;
 import io.tamada.core.postgres.RecoveryProgress.RecoveryProblem;
 import io.tamada.core.postgres.ServerStatus;
@@ -86,8 +87,7 @@ final class SimInstance {
     private long flushedLsn;
     private boolean standbySignal;
     private boolean knownHere;
-    private boolean unused;
-    private boolean lacksRoles;
+    private BootstrapStage bootstrap = BootstrapStage.DONE;
 
     /// Whether a server was a primary here since the directory was copied, rewound or last
     /// streamed.
@@ -268,25 +268,26 @@ final class SimInstance {
                         hasMinimum ? new Lsn(minRecoveryLsn) : null,
                         hasMinimum ? branch.timeline() : null);
         return new DataDirectory.Ready(
-                control, standbySignal, knownHere, DataDirectory.Backup.NONE, bootstrapStage());
+                control, standbySignal, knownHere, DataDirectory.Backup.NONE, bootstrap);
     }
 
-    private DataDirectory.BootstrapStage bootstrapStage() {
-        if (unused) {
-            return DataDirectory.BootstrapStage.UNUSED;
+    private void markUsed() {
+        if (bootstrap == BootstrapStage.UNUSED) {
+            bootstrap = BootstrapStage.PENDING;
         }
-        return lacksRoles
-                ? DataDirectory.BootstrapStage.PENDING
-                : DataDirectory.BootstrapStage.DONE;
+    }
+
+    private boolean lacksRoles() {
+        return bootstrap != BootstrapStage.DONE;
     }
 
     /// Whether this member has created that system, and its bootstrap is unfinished.
     boolean lacksRolesOf(String identifier) {
-        return lacksRoles && system != null && system.value().equals(identifier);
+        return lacksRoles() && system != null && system.value().equals(identifier);
     }
 
     void provision() {
-        lacksRoles = false;
+        bootstrap = BootstrapStage.DONE;
     }
 
     boolean isPromoting() {
@@ -489,8 +490,7 @@ final class SimInstance {
         controlState = ControlState.SHUT_DOWN;
         standbySignal = false;
         knownHere = true;
-        unused = true;
-        lacksRoles = true;
+        bootstrap = BootstrapStage.UNUSED;
         hasLed = true;
         slots.clear();
     }
@@ -503,8 +503,7 @@ final class SimInstance {
         initialize();
         branch.inherit(former, end);
         system = upgraded;
-        unused = false;
-        lacksRoles = false;
+        bootstrap = BootstrapStage.DONE;
         flushedLsn = end;
         writtenLsn = end;
         checkpointLsn = end - CHECKPOINT_RECORD_BYTES;
@@ -522,16 +521,14 @@ final class SimInstance {
 
     void wipe() {
         directory = Directory.EMPTY;
-        unused = false;
-        lacksRoles = false;
+        bootstrap = BootstrapStage.DONE;
         slots.clear();
         system = null;
     }
 
     void interrupted(String operation) {
         directory = Directory.INTERRUPTED;
-        unused = false;
-        lacksRoles = false;
+        bootstrap = BootstrapStage.DONE;
         interruptedOperation = operation;
         SystemIdentifier known = system;
         if (known == null) {
@@ -601,8 +598,8 @@ final class SimInstance {
     }
 
     void launch() {
-        unused &= standbySignal;
         if (!standbySignal) {
+            markUsed();
             primaryBegunAtNanos = world.nowNanos();
         }
         if (controlState == ControlState.IN_PRODUCTION && !standbySignal) {
@@ -619,13 +616,13 @@ final class SimInstance {
     /// A start without `standby.signal` has ended: the server goes on where it was.
     void openAsPrimary() {
         standbySignal = false;
-        unused = false;
+        markUsed();
         if (controlState != ControlState.SHUT_DOWN) {
             branch.truncate(flushedLsn);
         }
         boolean own = branch.owner == node;
         // No copy of an instance exists before its roles do, so its first timeline continues.
-        if (!own || !(wasPrimary() || lacksRoles)) {
+        if (!own || !(wasPrimary() || lacksRoles())) {
             branch = new Branch(branch.number, branch, flushedLsn, node);
             world.timelines().created(branch);
         }
@@ -675,7 +672,7 @@ final class SimInstance {
         // A timeline begins with the record that ends recovery, so none is empty.
         writtenLsn = flushedLsn + CHECKPOINT_RECORD_BYTES;
         standbySignal = false;
-        unused = false;
+        markUsed();
         becomePrimary();
         flushedLsn = branch.forkLsn + CHECKPOINT_RECORD_BYTES;
         // Until a checkpoint on it ends, this alone tells of the new timeline in the control file.

@@ -153,18 +153,16 @@ final class MaintenanceRules {
     /// Continues to maintain the synchronous standbys, the published WAL position and any missing
     /// slots, as Patroni does during a pause. No slot is dropped.
     private static Decision maintain(Observation seen, ClusterView view, ServerStatus status) {
-        // Without the `config` key, a pause could not be ended, so it must not be awaited.
         boolean isUnfinished =
                 view.initialization() instanceof Initialization.InProgress
-                        || (view.config() != null
-                                && seen.postgres().directory() instanceof DataDirectory.Ready own
+                        || (seen.postgres().directory() instanceof DataDirectory.Ready own
                                 && LeaseHolderRules.isNewInstance(seen, view, own));
         if (isUnfinished && !LeaseHolderRules.isProvisioned(seen)) {
             return new Decision(
                     RuleId.PAUSED_LEADER,
                     "the cluster is not initialized yet, and accepts no clients until"
                             + " the pause ends",
-                    Plans.alive(seen),
+                    resumable(seen, view),
                     Plans.loopWait(seen));
         }
         if (!(view.initialization() instanceof Initialization.Done)
@@ -174,11 +172,7 @@ final class MaintenanceRules {
             return LeaseHolderRules.complete(
                     seen, view, data, LeaseHolderRules.RoleProvisioning.PROVIDED);
         }
-        List<Action> plan = new ArrayList<>(Plans.alive(seen));
-        if (view.config() == null) {
-            // Without the `config` key, the pause could not be ended.
-            plan.add(new Action.CreateConfig());
-        }
+        List<Action> plan = resumable(seen, view);
         SynchronousRules.SyncPlan transition = SynchronousRules.whileLeading(seen, view, status);
         if (transition != null) {
             plan.addAll(1, transition.server());
@@ -190,6 +184,16 @@ final class MaintenanceRules {
         }
         plan.addAll(transition.store());
         return new Decision(transition.rule(), transition.because(), plan, transition.nextTick());
+    }
+
+    /// Returns the leader's routine plan. It restores a missing `config` key, without which the
+    /// pause could not be ended.
+    private static List<Action> resumable(Observation seen, ClusterView view) {
+        List<Action> plan = new ArrayList<>(Plans.alive(seen));
+        if (view.config() == null) {
+            plan.add(new Action.CreateConfig());
+        }
+        return plan;
     }
 
     /// Carries out a switchover or failover to a named candidate, which is allowed during a pause.

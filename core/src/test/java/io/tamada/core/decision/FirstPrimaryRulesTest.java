@@ -128,6 +128,21 @@ class FirstPrimaryRulesTest {
         }
     }
 
+    @Test
+    void aPauseDelaysTheEndOfABootstrapWhoseClaimHasExpired() {
+        Scene scene =
+                promoting()
+                        .initialization(new Initialization.Absent())
+                        .recorded(null)
+                        .directory(created(false, BootstrapStage.PENDING))
+                        .process(answering(primaryStatus(1, 200)))
+                        .config(config().pause());
+        assertThat(scene.decide().plan()).doesNotContain(COMPLETE, new Action.CreateConfig());
+        assertThat(scene.noConfigInStore().decide().plan())
+                .contains(new Action.CreateConfig())
+                .doesNotContain(COMPLETE);
+    }
+
     /// Earlier releases could skip the roles and hooks, and such a cluster may have commits.
     @Test
     void aRecordedClusterWithAnUnfinishedBootstrapIsPromotedAsUsual() {

@@ -179,18 +179,16 @@ public final class StateDirectory {
     }
 
     BootstrapStage bootstrapStage(Path data) {
-        if (isBootstrapUnused(data)) {
-            return BootstrapStage.UNUSED;
+        if (!isBootstrapPending()) {
+            return BootstrapStage.DONE;
         }
-        return isBootstrapPending() ? BootstrapStage.PENDING : BootstrapStage.DONE;
+        return isUnused(data) ? BootstrapStage.UNUSED : BootstrapStage.PENDING;
     }
 
-    /// Whether initdb has made the instance in this directory, and no server other than a standby
-    /// has run on it since: a postmaster leaves its options. What `bootstrap.method` has restored
-    /// is none of this kind.
-    private boolean isBootstrapUnused(Path data) {
-        return isBootstrapPending()
-                && !Files.exists(directory.resolve("restored"))
+    /// Returns whether a new instance comes from initdb rather than from `bootstrap.method`, and
+    /// has not run except as a standby. Every postmaster leaves `postmaster.opts` behind.
+    private boolean isUnused(Path data) {
+        return !Files.exists(directory.resolve("restored"))
                 && (!Files.exists(data.resolve("postmaster.opts"))
                         || (Files.exists(onlyStandbyFile())
                                 && Files.exists(data.resolve("standby.signal"))));
@@ -199,7 +197,7 @@ public final class StateDirectory {
     /// Must be called before each start, and before `standby.signal` is changed for it. A new
     /// instance has no user data until it has been a primary.
     public void beforeStart(Path data, boolean asStandby) throws IOException {
-        if (asStandby && isBootstrapUnused(data)) {
+        if (asStandby && bootstrapStage(data) == BootstrapStage.UNUSED) {
             DurableFiles.replace(
                     onlyStandbyFile(), "The new instance has run only as a standby.\n");
         } else {
@@ -215,7 +213,9 @@ public final class StateDirectory {
     /// bootstrap that was broken off, or overtaken by another member's.
     public boolean hasOwnRemains(Path data) {
         Mark mark = marked();
-        return mark == Mark.CLONE || mark == Mark.INITDB || isBootstrapUnused(data);
+        return mark == Mark.CLONE
+                || mark == Mark.INITDB
+                || bootstrapStage(data) == BootstrapStage.UNUSED;
     }
 
     public void bootstrapPending() throws IOException {
