@@ -204,14 +204,13 @@ final class LeaseHolderRules {
                 : List.of();
     }
 
-    /// Returns whether a restored DCS shows a leader key that this member had already lost. Other
-    /// members may have been the leader since then.
+    /// Returns whether a restored DCS shows a leader key that this member had already lost, or had
+    /// requested before the restore. Other members may have been the leader since then.
     static boolean isDisowned(Observation seen) {
         ClusterView view = seen.view();
         return view != null
                 && seen.lease() instanceof LeaderLease.Held
-                && !seen.knowledge().suspicion().ledThrough()
-                && seen.knowledge().suspicion().isLeaderStale(view);
+                && seen.knowledge().suspicion().isOwnLockStale(view);
     }
 
     static @Nullable Decision disown(Observation seen, ClusterView view) {
@@ -458,10 +457,10 @@ final class LeaseHolderRules {
     private static Decision initialize(
             Observation seen, ClusterView view, DataDirectory.Ready data) {
         boolean provisioned = isProvisioned(seen);
-        boolean lives =
+        boolean isExistingCluster =
                 view.initialization() instanceof Initialization.Absent
                         && !isNewInstance(seen, view, data);
-        if (provisioned || lives) {
+        if (provisioned || isExistingCluster) {
             return complete(
                     seen,
                     view,
@@ -487,9 +486,9 @@ final class LeaseHolderRules {
 
     /// Completes the initialization by writing the `initialize` key.
     ///
-    /// If the key is absent, the cluster exists already: its key was deleted, or it was never in a
-    /// DCS. Another member could bootstrap a new cluster until the key is written, so the roles are
-    /// provisioned afterwards.
+    /// An existing cluster lacks the key if the key was deleted, or if the cluster was never in a
+    /// DCS. Another member could bootstrap a new cluster until the key is written, so the roles of
+    /// an existing cluster are provisioned afterwards.
     static Decision complete(
             Observation seen, ClusterView view, DataDirectory.Ready data, RoleProvisioning roles) {
         List<Action> plan = new ArrayList<>();

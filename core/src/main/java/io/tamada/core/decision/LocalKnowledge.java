@@ -73,6 +73,8 @@ public record LocalKnowledge(
     /// @param staleRevision the revision of the DCS at that time. Later writes are trusted.
     /// @param ledThrough whether this member has been the leader, within its write deadline, ever
     ///     since that time. If so, no other member has been the leader since.
+    /// @param ownsNewLock whether this member may use a leader key that was written after that
+    ///     time, because it has requested the lock since, or has rewritten the key as the leader.
     /// @param heard the latest timeline that a peer or the DCS has reported since that time. The
     ///     DCS may have lost the claim to that timeline.
     public record StaleDcsSuspicion(
@@ -80,6 +82,7 @@ public record LocalKnowledge(
             @Nullable Monotonic since,
             long staleRevision,
             boolean ledThrough,
+            boolean ownsNewLock,
             @Nullable Timeline heard) {
 
         /// The reason that is reported when a member refuses to discard data in order to follow a
@@ -88,7 +91,7 @@ public record LocalKnowledge(
                 "etcd was wiped or restored, and may name an outdated leader";
 
         public static final StaleDcsSuspicion NONE =
-                new StaleDcsSuspicion(StaleDcsCheck.NONE, null, 0, false, null);
+                new StaleDcsSuspicion(StaleDcsCheck.NONE, null, 0, false, false, null);
 
         /// Returns whether a key with this modification revision was written before the DCS was
         /// found to be stale.
@@ -101,6 +104,14 @@ public record LocalKnowledge(
         /// other member may use it, and no member discards data because of it.
         public boolean isLeaderStale(ClusterView view) {
             return view.leader() != null && isStale(view.leader().modRevision());
+        }
+
+        /// Returns whether a leader key that names this member is the result of an election that
+        /// preceded a restore. The restore brings back the revisions that a request for the lock
+        /// compares, so a delayed request can succeed although other members have led since.
+        boolean isOwnLockStale(ClusterView view) {
+            boolean isRestored = since != null && staleRevision > 0;
+            return !ledThrough && (isLeaderStale(view) || (isRestored && !ownsNewLock));
         }
     }
 

@@ -135,6 +135,11 @@ final class ClusterRecorder {
         staleDcs.heard(peers);
     }
 
+    /// Records that the rules have let this member request the leader lock.
+    void requestsLock() {
+        staleDcs.requestsLock();
+    }
+
     LocalKnowledge.StaleDcsSuspicion suspicion() {
         return staleDcs.suspicion();
     }

@@ -187,6 +187,9 @@ public final class HaLoop {
     }
 
     private PlanRunner.@Nullable StepFailure run(Observation seen, Decision decision) {
+        if (decision.plan().contains(new Action.AcquireLease())) {
+            records.requestsLock();
+        }
         PlanRunner.StepFailure failure =
                 runner.run(
                         decision.plan(),

@@ -96,7 +96,7 @@ final class StaleDcsWatch {
         if (since == null || again) {
             suspicion =
                     new LocalKnowledge.StaleDcsSuspicion(
-                            kind, now, stale, leads, newest(suspicion.heard(), view));
+                            kind, now, stale, leads, false, newest(suspicion.heard(), view));
             return false;
         }
         boolean settled =
@@ -108,6 +108,9 @@ final class StaleDcsWatch {
             forget();
             note(view);
         }
+        boolean ledThrough = suspicion.ledThrough() && leads;
+        boolean hasRewrittenLock =
+                ledThrough && view.leader() != null && !suspicion.isLeaderStale(view);
         suspicion =
                 settled
                         ? LocalKnowledge.StaleDcsSuspicion.NONE
@@ -115,7 +118,8 @@ final class StaleDcsWatch {
                                 kind,
                                 since,
                                 suspicion.staleRevision(),
-                                suspicion.ledThrough() && leads,
+                                ledThrough,
+                                suspicion.ownsNewLock() || hasRewrittenLock,
                                 newest(suspicion.heard(), view));
         return settled;
     }
@@ -256,7 +260,22 @@ final class StaleDcsWatch {
                         suspicion.since(),
                         suspicion.staleRevision(),
                         suspicion.ledThrough(),
+                        suspicion.ownsNewLock(),
                         newest);
+    }
+
+    /// Records that the rules have let this member request the leader lock.
+    void requestsLock() {
+        if (suspicion.since() != null) {
+            suspicion =
+                    new LocalKnowledge.StaleDcsSuspicion(
+                            suspicion.kind(),
+                            suspicion.since(),
+                            suspicion.staleRevision(),
+                            suspicion.ledThrough(),
+                            true,
+                            suspicion.heard());
+        }
     }
 
     /// Returns the view without a stale `sync` key or a stale failover request. Keys that a leader

@@ -33,7 +33,7 @@ class PeerPollingTest {
     private static final FailoverRequest FAILOVER = new FailoverRequest(null, "a", null, null, 60);
     private static final FailoverRequest SWITCHOVER = new FailoverRequest("b", "a", null, null, 60);
     private static final LocalKnowledge.StaleDcsSuspicion DOUBT =
-            new LocalKnowledge.StaleDcsSuspicion(StaleDcsCheck.WIPED, NOW, 0, false, null);
+            new LocalKnowledge.StaleDcsSuspicion(StaleDcsCheck.WIPED, NOW, 0, false, false, null);
 
     /// A standby, while there is no leader.
     private static boolean asks(

@@ -74,7 +74,7 @@ class RestoredBackupRulesTest {
                 null,
                 null,
                 null,
-                new LocalKnowledge.StaleDcsSuspicion(doubt, ago(60), 0, false, null));
+                new LocalKnowledge.StaleDcsSuspicion(doubt, ago(60), 0, false, false, null));
     }
 
     @ParameterizedTest

@@ -69,7 +69,8 @@ class StaleDcsRulesTest {
                         new ClusterRecord.RecordedFailsafe(false, Duration.ofSeconds(30)),
                         ClusterRecord.LastLeaderState.EMPTY);
         return doubting(
-                record, new LocalKnowledge.StaleDcsSuspicion(doubt, since, 1_000, false, null));
+                record,
+                new LocalKnowledge.StaleDcsSuspicion(doubt, since, 1_000, false, false, null));
     }
 
     /// A standby of a cluster of three, and the store shows nothing.
@@ -306,9 +307,31 @@ class StaleDcsRulesTest {
                 doubting(
                         recorded(StaleDcsCheck.WIPED, 3, ago(60), A, B, C).record(),
                         new LocalKnowledge.StaleDcsSuspicion(
-                                StaleDcsCheck.WIPED, ago(60), 5, false, timeline(4)));
+                                StaleDcsCheck.WIPED, ago(60), 5, false, true, timeline(4)));
         assertThat(elected.knowledge(wiped).decide().plan())
                 .contains(new Action.Instance(new PostgresCommand.Promote(timeline(14))));
+    }
+
+    @Test
+    void aLockThatWasRequestedBeforeTheRestoreIsReleased() {
+        Scene standby =
+                Scene.leading()
+                        .directory(standbyData(1, 5000))
+                        .process(answering(standbyStatus(1, 5000)));
+        assertThat(standby.knowledge(withNewLock(true)).decide().rule())
+                .isEqualTo(RuleId.LEADER_PROMOTES);
+        assertThat(standby.knowledge(withNewLock(false)).decide().plan())
+                .containsExactly(new Action.ReleaseLease("etcd was restored to an older state"));
+        assertThat(Scene.leading().process(down()).knowledge(withNewLock(false)).decide().plan())
+                .containsExactly(new Action.ReleaseLease("etcd was restored to an older state"));
+    }
+
+    /// The leader key of the scene is newer than the restore.
+    private static LocalKnowledge withNewLock(boolean isRequestedSince) {
+        return doubting(
+                recorded(StaleDcsCheck.OUTDATED, 3, ago(60), A, B, C).record(),
+                new LocalKnowledge.StaleDcsSuspicion(
+                        StaleDcsCheck.OUTDATED, ago(60), 5, false, isRequestedSince, null));
     }
 
     @Test
@@ -317,7 +340,7 @@ class StaleDcsRulesTest {
                 doubting(
                         recorded(StaleDcsCheck.OUTDATED, 3, ago(1), A, B).record(),
                         new LocalKnowledge.StaleDcsSuspicion(
-                                StaleDcsCheck.OUTDATED, ago(1), 1_000, true, null));
+                                StaleDcsCheck.OUTDATED, ago(1), 1_000, true, false, null));
         assertThat(Scene.leading().knowledge(led).decide().rule()).isEqualTo(RuleId.LEADER_STEADY);
     }
 
@@ -391,7 +414,12 @@ class StaleDcsRulesTest {
                                 doubting(
                                         before,
                                         new LocalKnowledge.StaleDcsSuspicion(
-                                                StaleDcsCheck.WIPED, ago(60), 0, false, null)));
+                                                StaleDcsCheck.WIPED,
+                                                ago(60),
+                                                0,
+                                                false,
+                                                false,
+                                                null)));
         assertThat(emptied.decide().rule()).isEqualTo(RuleId.CLUSTER_RECORDED);
         assertThat(emptied.peers(new PeerReport.Unreachable(B, "gone")).decide().rule())
                 .isEqualTo(RuleId.CLUSTER_RECORDED);
@@ -471,7 +499,7 @@ class StaleDcsRulesTest {
                         ClusterRecord.LastLeaderState.EMPTY);
         LocalKnowledge.StaleDcsSuspicion suspicion =
                 new LocalKnowledge.StaleDcsSuspicion(
-                        StaleDcsCheck.WIPED, ago(60), 1_000, false, null);
+                        StaleDcsCheck.WIPED, ago(60), 1_000, false, false, null);
         assertThat(withoutData().knowledge(doubting(seen, suspicion)).decide().because())
                 .contains("whether the former leader still has data");
     }

@@ -99,6 +99,31 @@ class StaleDcsWatchTest {
         assertThat(watch.suspicion().kind()).isEqualTo(StaleDcsCheck.OUTDATED);
     }
 
+    @Test
+    void aRequestForTheLockCountsOnlyUntilTheNextRestore() {
+        watch.requestsLock();
+        look(view(900, 2, null), 0);
+        assertThat(watch.suspicion().ownsNewLock()).isFalse();
+        watch.requestsLock();
+        look(view(910, 2, null), 1);
+        assertThat(watch.suspicion().ownsNewLock()).isTrue();
+        look(view(800, 2, null), 2);
+        assertThat(watch.suspicion().ownsNewLock()).isFalse();
+    }
+
+    @Test
+    void aLeaderThatHasRewrittenItsKeyKeepsItAfterAMissedDeadline() {
+        LeaderKey restored = new LeaderKey(B, 800, 800, 7);
+        LeaderKey rewritten = new LeaderKey(B, 800, 902, 8);
+        watch.check(view(900, 2, restored), RECORD, true, TIMING, at(0));
+        watch.check(view(901, 2, restored), RECORD, true, TIMING, at(1));
+        assertThat(watch.suspicion().ownsNewLock()).isFalse();
+        watch.check(view(902, 2, rewritten), RECORD, true, TIMING, at(2));
+        look(view(903, 2, rewritten), 3);
+        assertThat(watch.suspicion().ledThrough()).isFalse();
+        assertThat(watch.suspicion().ownsNewLock()).isTrue();
+    }
+
     /// Seed 887 of the simulator: the `initialize` key was deleted by hand, and while that was
     /// doubted etcd was restored to a key of a leader of former times.
     @Test
