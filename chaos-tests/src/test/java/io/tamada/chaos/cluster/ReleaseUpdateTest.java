@@ -97,9 +97,10 @@ class ReleaseUpdateTest {
             assertThat(tamada(1, "db env web").lines().filter(line -> line.contains("PASSWORD")))
                     .isNotEmpty()
                     .allMatch(variables::contains);
-            tamada(1, "switchover --yes");
+            assertThat(application.output()).as("before the switchover").doesNotContain("failed");
+            String switchover = tamada(1, "switchover --yes");
             application.assertRuns(15);
-            assertThat(application.output()).doesNotContain("failed");
+            assertThat(application.output()).as("%s", switchover).doesNotContain("failed");
         } finally {
             application.stop();
         }
