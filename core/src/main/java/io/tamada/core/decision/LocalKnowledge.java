@@ -1,5 +1,6 @@
 package io.tamada.core.decision;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.tamada.core.cluster.ClusterRecord;
 import io.tamada.core.cluster.ClusterView;
 import io.tamada.core.failover.StaleDcsCheck;
@@ -77,13 +78,15 @@ public record LocalKnowledge(
     ///     time, because it has requested the lock since, or has rewritten the key as the leader.
     /// @param heard the latest timeline that a peer or the DCS has reported since that time. The
     ///     DCS may have lost the claim to that timeline.
+    @RecordBuilder
     public record StaleDcsSuspicion(
             StaleDcsCheck kind,
             @Nullable Monotonic since,
             long staleRevision,
             boolean ledThrough,
             boolean ownsNewLock,
-            @Nullable Timeline heard) {
+            @Nullable Timeline heard)
+            implements LocalKnowledgeStaleDcsSuspicionBuilder.With {
 
         /// The reason that is reported when a member refuses to discard data in order to follow a
         /// leader whose key is stale.

@@ -254,27 +254,13 @@ final class StaleDcsWatch {
                 newest = answered.timeline();
             }
         }
-        suspicion =
-                new LocalKnowledge.StaleDcsSuspicion(
-                        suspicion.kind(),
-                        suspicion.since(),
-                        suspicion.staleRevision(),
-                        suspicion.ledThrough(),
-                        suspicion.ownsNewLock(),
-                        newest);
+        suspicion = suspicion.withHeard(newest);
     }
 
     /// Records that the rules have let this member request the leader lock.
     void requestsLock() {
         if (suspicion.since() != null) {
-            suspicion =
-                    new LocalKnowledge.StaleDcsSuspicion(
-                            suspicion.kind(),
-                            suspicion.since(),
-                            suspicion.staleRevision(),
-                            suspicion.ledThrough(),
-                            true,
-                            suspicion.heard());
+            suspicion = suspicion.withOwnsNewLock(true);
         }
     }
 
