@@ -276,11 +276,15 @@ public final class Scene {
 
     /// With a record of a cluster, and nothing else that is known beside the store.
     public Scene recorded(@Nullable SystemIdentifier system) {
+        return recorded(system, null);
+    }
+
+    public Scene recorded(@Nullable SystemIdentifier system, @Nullable MemberName lastLeader) {
         ClusterRecord record =
                 new ClusterRecord(
                         system,
                         new TreeMap<>(),
-                        null,
+                        lastLeader,
                         null,
                         Facts.timeline(1),
                         1,

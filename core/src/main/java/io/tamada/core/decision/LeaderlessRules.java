@@ -25,6 +25,7 @@ import io.tamada.core.switchover.TieBreak;
 import io.tamada.core.time.Monotonic;
 import io.tamada.core.wal.Timeline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +219,7 @@ final class LeaderlessRules {
                         : TieBreak.preferredPeer(
                                 seen.self().name(), seen.config(), view, status, seen.peers());
         if (preferred == null) {
-            return acquire(seen, RuleId.RACE_WON_BY_RIGHT);
+            return acquire(seen, RuleId.RACE_WON_BY_RIGHT, uncompared(seen));
         }
         return SitePreference.compare(preferred, seen.self().name(), seen.config(), view) < 0
                 ? waiting(
@@ -231,6 +232,21 @@ final class LeaderlessRules {
                         "%s has %s, and this member has %s"
                                 .formatted(
                                         preferred, view.leaderCollations(), status.collations()));
+    }
+
+    /// Names the standbys that took no part in the election, although they may have more WAL or a
+    /// higher priority. The result is empty if there are none.
+    private static String uncompared(Observation seen) {
+        ClusterRecord record = seen.knowledge().record();
+        MemberName formerLeader = record == null ? null : record.leader();
+        List<String> missing = new ArrayList<>();
+        for (PeerReport peer : seen.peers()) {
+            if (peer instanceof PeerReport.Unreachable(MemberName name, String reason)
+                    && !name.equals(formerLeader)) {
+                missing.add("%s (%s)".formatted(name, reason));
+            }
+        }
+        return missing.isEmpty() ? "" : "it was not compared with " + String.join(", ", missing);
     }
 
     /// Returns why a failsafe acknowledgement keeps this member out of the leader race, or null if

@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tamada.core.Facts;
 import io.tamada.core.Scene;
 import io.tamada.core.cluster.Initialization;
+import io.tamada.core.failover.PeerReport;
 import io.tamada.core.postgres.ControlState;
 import io.tamada.core.postgres.DataDirectory;
 import io.tamada.core.postgres.PostgresCommand;
@@ -95,6 +96,20 @@ class LeaderlessRulesTest {
         assertThat(scene.startedAt(ago(30)).decide().rule()).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
         assertThat(Scene.leaderless().startedAt(ago(1)).decide().rule())
                 .isEqualTo(RuleId.RACE_WON_BY_RIGHT);
+    }
+
+    @Test
+    void theWinnerNamesTheStandbysThatDidNotRespond() {
+        assertThat(Scene.leaderless().decide().because()).isEmpty();
+        Decision decision =
+                Scene.leaderless()
+                        .recorded(Facts.SYSTEM, Facts.B)
+                        .peers(
+                                new PeerReport.Unreachable(Facts.B, "connection refused"),
+                                new PeerReport.Unreachable(Facts.C, "no answer in time"))
+                        .decide();
+        assertThat(decision.rule()).isEqualTo(RuleId.RACE_WON_BY_RIGHT);
+        assertThat(decision.because()).isEqualTo("it was not compared with c (no answer in time)");
     }
 
     @Test
